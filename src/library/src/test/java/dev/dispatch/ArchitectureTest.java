@@ -40,6 +40,7 @@ class ArchitectureTest {
             "engine.model.mailbox",
             "engine.model.history",
             "engine.model.value",
+            "engine.model.query",
             "engine.model.memory",
             "engine.model.storeless",
             "engine.model",
@@ -189,6 +190,7 @@ class ArchitectureTest {
                     "dev.dispatch.engine.model.history",
                     "dev.dispatch.engine.model.mailbox",
                     "dev.dispatch.engine.model.value",
+                    "dev.dispatch.engine.model.query",
                     "dev.dispatch.engine.model.memory",
                     "dev.dispatch.engine.model.storeless",
                     "dev.dispatch.engine.model")
@@ -201,6 +203,7 @@ class ArchitectureTest {
                     "dev.dispatch.engine.model.history",
                     "dev.dispatch.engine.model.mailbox",
                     "dev.dispatch.engine.model.value",
+                    "dev.dispatch.engine.model.query",
                     "dev.dispatch.engine.model.memory",
                     "dev.dispatch.engine.model.storeless",
                     "dev.dispatch.engine.model");

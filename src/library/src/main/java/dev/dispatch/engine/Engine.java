@@ -9,6 +9,7 @@ import dev.dispatch.engine.cluster.ClusterMonitor;
 import dev.dispatch.engine.cluster.Delay;
 import dev.dispatch.engine.cluster.InstanceSurvey;
 import dev.dispatch.engine.cluster.KindPauses;
+import dev.dispatch.engine.cluster.QueryGate;
 import dev.dispatch.engine.cluster.heap.HeapBudget;
 import dev.dispatch.engine.cluster.heap.HeapSurvey;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
@@ -34,8 +35,8 @@ import dev.dispatch.engine.member.tls.PasswordKey;
 import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.metrics.TaskFailures;
 import dev.dispatch.engine.model.history.FailureGroup;
+import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.schedule.WallClock;
-import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.overview.Overview;
 import dev.dispatch.engine.settings.EngineSettings;
 import dev.dispatch.engine.store.CrashCheck;
@@ -400,7 +401,8 @@ public final class Engine implements AopInfrastructureBean {
                         gates,
                         CurrentTransaction.mayBeReactive(application.getBeanFactory()),
                         () -> clusterKinds().values(),
-                        survey::forgetFailedCalls),
+                        survey::forgetFailedCalls,
+                        new QueryGate()),
                 pauses,
                 new KindDirectory(hazelcast.getCluster(), this::isListed),
                 survey,
@@ -822,10 +824,10 @@ public final class Engine implements AopInfrastructureBean {
         return kind != null && kind.hasBean() ? kind.loop().failedCalls() : List.of();
     }
 
-    private void forgetOwnFailedCalls(WorkerId worker) {
-        RunningKind kind = kinds.get(worker.roster().kind());
+    private void forgetOwnFailedCalls(String name, NameFilter workers) {
+        RunningKind kind = kinds.get(name);
         if (kind != null) {
-            kind.loop().forgetFailedCalls(worker.name());
+            kind.loop().forgetFailedCalls(workers.matcher());
         }
     }
 

@@ -223,8 +223,8 @@ public interface Workers<S> {
      *
      * @param number from 0
      * @param size from 1 to 500
-     * @throws WorkersUnavailableException also if too many threads ask for deep pages at once. An instance searches
-     *     only one page at a time that begins beyond the first 1,000 workers
+     * @throws WorkersUnavailableException also if the query has waited 5 s for others. An instance runs the queries of
+     *     a kind that read states one after the other, and so the remaining ones
      * @throws UnreadableStateException if a state on this page does not fit the type
      */
     WorkerPage<S> page(WorkerQuery query, int number, int size);
@@ -300,6 +300,8 @@ public interface Workers<S> {
      * {@linkplain #terminate Terminates} the workers that a query finds, and returns how many. It is not atomic, so
      * after an exception, some of them may be gone. To make a retry spare newer workers, use
      * {@link WorkerQuery#enlistedBefore}.
+     *
+     * @throws IllegalArgumentException if the query has a blank prefix or part of a name. Nothing is changed then
      */
     long terminateAll(WorkerQuery query);
 
@@ -328,4 +330,21 @@ public interface Workers<S> {
      * @throws IllegalStateException if called in a writing transaction
      */
     void erase(String name);
+
+    /**
+     * {@linkplain #erase Erases} the workers that a query finds, living or ended. Returns the number of names under
+     * which something was kept. It is not atomic, so call it again after an exception.
+     *
+     * <p>If the query has only filters of names, this method also erases the dead letters, idempotency keys and waiting
+     * changes of matching names that have no worker any more. A query with a field, a status or a time cannot find
+     * those. If several workers have had the same name, the latest one decides.
+     *
+     * <p>A query with a field reads the stored state of each ended worker. The idempotency keys are scanned once for
+     * all names, so this method is much faster than a loop.
+     *
+     * @throws IllegalArgumentException if the query has a blank prefix or part of a name. Nothing is changed then
+     * @throws WorkersUnavailableException if the workers may be only partly erased
+     * @throws IllegalStateException if called in a writing transaction
+     */
+    long eraseAll(WorkerQuery query);
 }

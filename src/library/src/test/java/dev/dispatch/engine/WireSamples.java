@@ -16,7 +16,7 @@ import dev.dispatch.engine.model.history.Activity;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
@@ -124,12 +124,12 @@ final class WireSamples {
         Message message = new Message(new UUID(2, 3), "Max", "type", STATE, "key", NOW, null, null);
         roster.mail().send(message, null, KeyCheck.NONE, 1, NOW);
         long revision = roster.extras().entries()[0].revision();
-        roster.terminate(new UUID(0, 4), WorkerSelection.named(List.of("Max")), NOW + 1);
+        roster.terminate(new UUID(0, 4), Selection.of("Max"), NOW + 1);
         Mark mark = Objects.requireNonNull(roster.extras().saves()).mark();
 
         WorkerRoster inMemory = new WorkerRoster();
         inMemory.commands().enlist(new UUID(0, 1), NewWorkers.of(WORKERS), NOW);
-        inMemory.terminate(new UUID(0, 2), WorkerSelection.named(List.of("Zoë")), NOW + 1);
+        inMemory.terminate(new UUID(0, 2), Selection.of("Zoë"), NOW + 1);
         return Map.of(
                 "revision", "" + revision,
                 "mark", mark.number() + " " + mark.hash(),

@@ -2,7 +2,7 @@ package dev.dispatch.measure;
 
 import dev.dispatch.engine.boot.EngineInternals;
 import dev.dispatch.engine.cluster.RosterClient;
-import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.worker.Schedule;
@@ -159,7 +159,7 @@ public final class MeasureWatch {
         phase("watched", names);
         watches.forEach(WorkerWatch::close);
         phase("not watched", names);
-        rosters.terminate(UUID.randomUUID(), WorkerSelection.matching(""), System.currentTimeMillis());
+        rosters.terminate(UUID.randomUUID(), Selection.ALL, System.currentTimeMillis());
     }
 
     private void onChange(Status<Lot> lot) {

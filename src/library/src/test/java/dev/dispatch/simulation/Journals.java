@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,8 +93,8 @@ final class Journals {
     private void noticeCommit(WorkerSnapshot old, WorkerRoster roster, SimulatedReplica replica) {
         WorkerSnapshot worker = roster.find(old.name());
         if (worker == null || worker.enlistedAt() != old.enlistedAt()) {
-            worker = roster.recentlyEnded(old.name()).stream()
-                    .filter(ended -> ended.enlistedAt() == old.enlistedAt())
+            worker = Stream.concat(roster.recentlyEnded().stream(), Stream.ofNullable(roster.lastEnd(old.name())))
+                    .filter(ended -> ended.name().equals(old.name()) && ended.enlistedAt() == old.enlistedAt())
                     .reduce((earlier, later) -> later)
                     .orElseThrow();
         }

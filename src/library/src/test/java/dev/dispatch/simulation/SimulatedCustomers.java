@@ -25,6 +25,7 @@ import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -202,7 +203,11 @@ final class SimulatedCustomers {
                     name,
                     "a roster",
                     Stream.of(
-                            Stream.concat(Stream.ofNullable(roster.find(name)), roster.recentlyEnded(name).stream())
+                            Stream.of(
+                                            Stream.ofNullable(roster.find(name)),
+                                            Stream.ofNullable(roster.lastEnd(name)),
+                                            roster.recentlyEnded().stream())
+                                    .flatMap(Function.identity())
                                     .filter(worker -> worker.name().equals(name) && isErased(worker)),
                             Stream.of(mail.messages(), mail.keys(), mail.followUps())
                                     .flatMap(List::stream)

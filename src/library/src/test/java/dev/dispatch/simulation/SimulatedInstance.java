@@ -8,6 +8,7 @@ import dev.dispatch.engine.call.FollowUpForwarder;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.call.KindWorkers;
 import dev.dispatch.engine.cluster.ClusterMonitor;
+import dev.dispatch.engine.cluster.QueryGate;
 import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.instances.Permit;
@@ -113,7 +114,8 @@ final class SimulatedInstance {
                         List.of(),
                         false,
                         List::of,
-                        worker -> {}));
+                        (_, _) -> {},
+                        new QueryGate()));
         store = world.scenario.hasStore() ? new SimulatedStore(world, this) : null;
         watch = new ClusterMonitor(client, clock, TaskUtils.LOG_AND_PROPAGATE_ERROR_HANDLER);
         watching = new SimulatedThread(time, this::after, () -> Math.max(POLL_MILLIS, watch.step()));

@@ -3,14 +3,16 @@ package dev.dispatch.simulation;
 import dev.dispatch.engine.call.FollowUpDelivery;
 import dev.dispatch.engine.call.KindConnection;
 import dev.dispatch.engine.call.ReplyWaiter;
-import dev.dispatch.engine.cluster.LocatedWorker;
+import dev.dispatch.engine.cluster.QueryGate;
+import dev.dispatch.engine.cluster.WorkerFinder;
 import dev.dispatch.engine.cluster.protocol.RosterCommand;
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.model.query.NameFilter;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
-import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.pool.CallerLimit;
@@ -78,8 +80,8 @@ final class SimulatedRosterClient implements KindConnection<State> {
     }
 
     @Override
-    public LocatedWorker locate(WorkerSnapshot worker) {
-        return new LocatedWorker(worker, instance.member.id, "");
+    public WorkerFinder finder() {
+        return new WorkerFinder(kind().name(), this, new QueryGate());
     }
 
     @Override
@@ -121,16 +123,27 @@ final class SimulatedRosterClient implements KindConnection<State> {
     }
 
     @Override
-    public List<UUID> dropWaitingChanges(WorkerId worker) {
-        return world.scenario.hasStore() ? List.of() : FollowUpDelivery.withdraw(List.of(this), worker);
+    public Set<String> findStoredEnds(Selection selection) {
+        throw new UnsupportedOperationException("The simulation erases single names");
     }
 
     @Override
-    public void dropLeftovers(WorkerId worker) {
+    public Set<String> findWaitingChanges(NameFilter names) {
+        throw new UnsupportedOperationException("The simulation erases single names");
+    }
+
+    @Override
+    public Map<String, List<UUID>> dropWaitingChanges(List<String> names) {
+        return world.scenario.hasStore() ? Map.of() : FollowUpDelivery.withdraw(List.of(this), kind().name(), names);
+    }
+
+    @Override
+    public Set<String> dropLeftovers(NameFilter names, Set<String> spared) {
         try {
             if (world.scenario.hasStore()) {
-                instance.store().deleteKeys(worker.name());
+                names.list().forEach(instance.store()::deleteKeys);
             }
+            return Set.of();
         } catch (StoreException e) {
             throw new WorkersUnavailableException("Cannot delete the keys", e);
         }

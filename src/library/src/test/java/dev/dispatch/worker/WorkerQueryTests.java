@@ -134,7 +134,7 @@ class WorkerQueryTests {
                 .containsExactly("Order 10", "Order 2", "Order 9", "Return 3", "Order 1");
         assertThat(names(all().orderByNextTurn()))
                 .containsExactly("Order 1", "Order 10", "Order 2", "Order 9", "Return 3");
-        assertThat(names(all().orderBy("cents").orderByInstance())).isEqualTo(names(all()));
+        assertThat(names(all().orderByInstance())).isEqualTo(names(all()));
     }
 
     @Test

@@ -56,11 +56,14 @@ public record HeroView(
         Assert.isTrue(page >= 0 && page <= lastPage, "page must be 0 to " + lastPage + ", not " + page);
     }
 
-    /** Checks and normalizes a part of a name. */
+    /** Checks and trims a part of a name. The page may trim it, because it shows the matches before it acts. */
     public static String search(String text) {
-        String search = Workers.normalize(text);
+        return requireShort(Workers.normalize(text));
+    }
+
+    public static String requireShort(String search) {
         Assert.isTrue(
-                search.codePointCount(0, search.length()) <= HeroRegistry.MAX_NAME,
+                Workers.normalize(search).codePoints().count() <= HeroRegistry.MAX_NAME,
                 "search must have at most " + HeroRegistry.MAX_NAME + " characters");
         return search;
     }
@@ -99,7 +102,11 @@ public record HeroView(
 
     /** The heroes of this view, in its order. */
     public WorkerQuery heroes() {
-        WorkerQuery found = WorkerQuery.all().nameContains(search);
+        return sort(WorkerQuery.all().nameContains(search));
+    }
+
+    /** Gives a query the order of this view. */
+    public WorkerQuery sort(WorkerQuery found) {
         WorkerQuery sorted = switch (order) {
             case "name" -> found;
             case "center" -> found.orderByInstance();

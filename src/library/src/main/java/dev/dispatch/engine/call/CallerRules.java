@@ -47,7 +47,18 @@ final class CallerRules {
     private static Verdict verdict(Operation operation, CallerContext context) {
         return switch (operation) {
             case READ, FIND_ENDED -> Verdict.RUN;
-            case ENLIST, PUT, UPDATE, SEND, SEND_WITH_KEY, RUN, PAUSE, RESUME, TERMINATE, TERMINATE_ALL, ERASE ->
+            case ENLIST,
+                    PUT,
+                    UPDATE,
+                    SEND,
+                    SEND_WITH_KEY,
+                    RUN,
+                    PAUSE,
+                    RESUME,
+                    TERMINATE,
+                    TERMINATE_ALL,
+                    ERASE,
+                    ERASE_ALL ->
                 switch (context) {
                     case NO_TRANSACTION, MAYBE_REACTIVE, READ_ONLY, TEST, ENDED, LISTENER -> Verdict.RUN;
                     case WRITING, WRITING_ELSEWHERE -> Verdict.REFUSE;
@@ -125,7 +136,7 @@ final class CallerRules {
     private CallerLimit.Wait admit(Operation operation, CallerContext context, KindConnection.Setup setup) {
         boolean awaitsSave = switch (operation) {
             case READ, FIND_ENDED -> false;
-            case ERASE -> true;
+            case ERASE, ERASE_ALL -> true;
             default -> setup.awaitsSaves() && !context.isAfterCommit();
         };
         boolean needsStore = awaitsSave || operation == Operation.FIND_ENDED;

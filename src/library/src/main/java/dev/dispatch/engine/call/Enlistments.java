@@ -4,7 +4,7 @@ import dev.dispatch.engine.call.WorkerEncoder.CheckedWorker;
 import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.cluster.protocol.RosterCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.worker.InsufficientMemoryException;
@@ -123,8 +123,7 @@ record Enlistments<S>(WorkerEncoder<S> encoder, KindConnection<S> rosters, Insta
             rosters.reserve(bytes);
             return bytes;
         } catch (InsufficientMemoryException e) {
-            long newNames = (long) names.size()
-                    - rosters.count(WorkerSelection.named(names)).workers();
+            long newNames = (long) names.size() - rosters.finder().count(Selection.ALL.named(names));
             long newBytes = bytes / names.size() * newNames;
             rosters.reserve(newBytes);
             return newBytes;

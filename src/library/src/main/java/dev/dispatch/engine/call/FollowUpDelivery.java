@@ -8,17 +8,18 @@ import dev.dispatch.engine.cluster.protocol.MessageCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -98,16 +99,30 @@ public record FollowUpDelivery(Function<String, @Nullable KindConnection<?>> kin
         return progress;
     }
 
-    /** Removes the follow-ups for a worker from all rosters of these kinds, and returns their ids. */
-    public static List<UUID> withdraw(Collection<? extends RosterClient> kinds, WorkerId target) {
-        List<UUID> ids = new ArrayList<>();
-        for (RosterClient kind : kinds) {
-            kind.query(kind.keys(), new FollowUpCommand.FindFor(target)).forEach((key, removal) -> {
-                if (!removal.ids().isEmpty()) {
-                    kind.change(Map.of(key, removal));
-                    ids.addAll(removal.ids());
-                }
-            });
+    /** The names of a kind for which any roster of these sources has follow-ups. */
+    public static Set<String> targets(Collection<? extends RosterClient> sources, String kind, NameFilter names) {
+        return sources.stream()
+                .flatMap(source ->
+                        source.query(source.keys(), new FollowUpCommand.FindFor(kind, names)).values().stream())
+                .flatMap(found -> found.names().stream())
+                .collect(Collectors.toSet());
+    }
+
+    /** Removes the follow-ups for some names of a kind from all rosters of these sources, and returns their ids. */
+    public static Map<String, List<UUID>> withdraw(
+            Collection<? extends RosterClient> sources, String kind, List<String> names) {
+        Map<String, List<UUID>> ids = new HashMap<>();
+        for (RosterClient source : sources) {
+            source.query(source.keys(), new FollowUpCommand.FindFor(kind, NameFilter.of(names)))
+                    .forEach((key, found) -> {
+                        if (!found.ids().isEmpty()) {
+                            source.change(Map.of(key, new FollowUpCommand.Confirm(found.ids())));
+                        }
+                        for (int i = 0; i < found.ids().size(); i++) {
+                            ids.computeIfAbsent(found.names().get(i), _ -> new ArrayList<>())
+                                    .add(found.ids().get(i));
+                        }
+                    });
         }
         return ids;
     }

@@ -2,12 +2,10 @@ package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.call.watch.WatchPoller;
 import dev.dispatch.engine.cluster.KindPause;
-import dev.dispatch.engine.cluster.LocatedWorker;
-import dev.dispatch.engine.cluster.PageRequest;
+import dev.dispatch.engine.cluster.QueryGate;
 import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.RosterClient;
-import dev.dispatch.engine.cluster.SnapshotPage;
-import dev.dispatch.engine.cluster.WorkerPager;
+import dev.dispatch.engine.cluster.WorkerFinder;
 import dev.dispatch.engine.cluster.heap.HeapBudget;
 import dev.dispatch.engine.cluster.heap.HeapLimit;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
@@ -19,18 +17,19 @@ import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.model.query.NameFilter;
+import dev.dispatch.engine.model.query.Search.Result;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.Slice;
-import dev.dispatch.engine.model.roster.WorkerSearch;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.writer.OutboxWriter;
+import dev.dispatch.engine.store.tables.StoreReader;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.pool.CallerLimit;
@@ -50,7 +49,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +67,7 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
      * The parts of an instance that the clients of all kinds share.
      *
      * @param kinds returns the clients of all kinds in the cluster
-     * @param failedCalls makes all instances forget the failed calls of a worker
+     * @param failedCalls makes all instances forget the failed calls of some workers of a kind
      */
     public record Context(
             Optional<WorkerStore> store,
@@ -78,7 +77,8 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
             List<PoolGate> gates,
             boolean hasReactiveTransactions,
             Supplier<Collection<KindClient<?>>> kinds,
-            Consumer<WorkerId> failedCalls) {}
+            BiConsumer<String, NameFilter> failedCalls,
+            QueryGate queries) {}
 
     /** The parts that need a running engine. */
     private record Open(
@@ -190,7 +190,7 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
     }
 
     @Override
-    public CompletableFuture<Slice> queryOnce(int key, RosterQuery<Slice> query) {
+    public CompletableFuture<Result> queryOnce(int key, RosterQuery<Result> query) {
         return accepting().cluster().queryOnce(key, query);
     }
 
@@ -200,8 +200,8 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
     }
 
     @Override
-    public LocatedWorker locate(WorkerSnapshot worker) {
-        return accepting().cluster().locate(worker);
+    public WorkerFinder finder() {
+        return new WorkerFinder(kind.name(), this, accepting().context().queries());
     }
 
     @Override
@@ -261,26 +261,45 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
 
     @Override
     public Optional<WorkerSnapshot> findStoredEnd(String name, long since) {
-        return opened().context()
-                .store()
-                .flatMap(store -> store.reader().findEnded(kind.name(), key(name), name, since));
+        return storeReader().flatMap(store -> store.findEnded(kind.name(), key(name), name, since));
     }
 
     @Override
-    public List<UUID> dropWaitingChanges(WorkerId worker) {
+    public Set<String> findStoredEnds(Selection selection) {
+        return storeReader()
+                .map(store -> store.findEndedNames(kind.name(), selection))
+                .orElse(Set.of());
+    }
+
+    @Override
+    public Set<String> findWaitingChanges(NameFilter names) {
+        return storeReader()
+                .map(store -> store.erasedRows().findInOutbox(kind.name(), names))
+                .orElseGet(() ->
+                        FollowUpDelivery.targets(accepting().context().kinds().get(), kind.name(), names));
+    }
+
+    @Override
+    public Map<String, List<UUID>> dropWaitingChanges(List<String> names) {
         Context context = accepting().context();
         if (context.store().isEmpty()) {
-            return FollowUpDelivery.withdraw(context.kinds().get(), worker);
+            return FollowUpDelivery.withdraw(context.kinds().get(), kind.name(), names);
         }
-        context.store().get().reader().erasedRows().trimOutbox(worker);
-        return List.of();
+        context.store().get().reader().erasedRows().trimOutbox(kind.name(), names);
+        return Map.of();
     }
 
     @Override
-    public void dropLeftovers(WorkerId worker) {
-        Context context = accepting().context();
-        context.failedCalls().accept(worker);
-        context.store().ifPresent(store -> store.reader().erasedRows().deleteKeys(worker));
+    public Set<String> dropLeftovers(NameFilter names, Set<String> spared) {
+        accepting().context().failedCalls().accept(kind.name(), names);
+        return storeReader()
+                .map(store -> store.erasedRows().deleteKeys(kind.name(), names, spared))
+                .orElse(Set.of());
+    }
+
+    /** Empty without a store. */
+    public Optional<StoreReader> storeReader() {
+        return opened().context().store().map(WorkerStore::reader);
     }
 
     @Override
@@ -317,14 +336,9 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
 
     // ---- For the console
 
-    /** Returns a page of the living workers. {@code filter} is null for all workers. */
-    public SnapshotPage page(PageRequest request, WorkerSearch.@Nullable Filter filter) {
-        WorkerSearch query = new WorkerSearch(request.search(), request.order(), request.descending(), null, filter);
-        return pager().page(query, request.page(), request.size());
-    }
-
-    public WorkerPager pager() {
-        return workers.queries.pager;
+    /** See {@link Eraser#eraseAll}. */
+    public long eraseAll(Selection selection, long until) {
+        return workers.eraseAll(selection, until);
     }
 
     /** The latest ended worker of a name that no living worker has. */
@@ -334,10 +348,7 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
 
     /** The bodies of these messages, as far as the store has them. */
     public Map<UUID, byte[]> storedBodies(List<UUID> messages) {
-        return opened().context()
-                .store()
-                .map(store -> store.reader().findBodies(messages))
-                .orElse(Map.of());
+        return storeReader().map(store -> store.findBodies(messages)).orElse(Map.of());
     }
 
     /** Replaces a state by JSON, unless the worker has changed since the snapshot. */

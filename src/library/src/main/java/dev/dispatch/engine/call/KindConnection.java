@@ -2,18 +2,22 @@ package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.cluster.RosterClient;
+import dev.dispatch.engine.cluster.WorkerFinder;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.model.query.NameFilter;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
-import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.writer.OutboxWriter;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +48,7 @@ public interface KindConnection<S> extends RosterClient {
 
     WorkerKind<S> kind();
 
-    /** The name of the instance that owns a roster, as far as this instance knows. */
-    String ownerName(int key);
+    WorkerFinder finder();
 
     /**
      * Sends a message, and returns its reply once that is as safe as an acknowledged change.
@@ -72,16 +75,23 @@ public interface KindConnection<S> extends RosterClient {
      */
     Optional<WorkerSnapshot> findStoredEnd(String name, long since);
 
-    /**
-     * Prepares an erasure. Without a store, it {@linkplain FollowUpDelivery#withdraw withdraws} the follow-ups for the
-     * worker, and returns their ids. With a store, it deletes all but a page of the worker's rows of the outbox.
-     */
-    default List<UUID> dropWaitingChanges(WorkerId worker) {
-        return List.of();
-    }
+    /** The names of the selected workers among the ended ones that their rosters may have forgotten. */
+    Set<String> findStoredEnds(Selection selection);
 
-    /** Completes an erasure, by dropping what is kept of a name outside its roster and beyond the reach of a save. */
-    default void dropLeftovers(WorkerId worker) {}
+    /** The selected names for which rows of the outbox or follow-ups wait. */
+    Set<String> findWaitingChanges(NameFilter names);
+
+    /**
+     * Prepares an erasure. Without a store, it {@linkplain FollowUpDelivery#withdraw withdraws} the follow-ups for
+     * these names, and returns their ids. With a store, it deletes all but a page of their rows of the outbox.
+     */
+    Map<String, List<UUID>> dropWaitingChanges(List<String> names);
+
+    /**
+     * Drops what is kept of some names outside their rosters and beyond the reach of a save. Returns the names that had
+     * idempotency keys there.
+     */
+    Set<String> dropLeftovers(NameFilter names, Set<String> spared);
 
     default Setup setup() {
         return Setup.IN_MEMORY;

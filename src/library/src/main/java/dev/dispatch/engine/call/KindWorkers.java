@@ -1,10 +1,9 @@
 package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.call.watch.Watches;
-import dev.dispatch.engine.cluster.LocatedWorker;
-import dev.dispatch.engine.cluster.SnapshotPage;
 import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.cluster.protocol.MessageCommand;
+import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.RosterMail.SendResult;
@@ -12,13 +11,13 @@ import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Rejections;
 import dev.dispatch.engine.model.mailbox.Reply;
-import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.query.Paging;
+import dev.dispatch.engine.model.query.Paging.Page;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.observation.FailureLog;
 import dev.dispatch.worker.Ended;
@@ -47,6 +46,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -79,7 +79,7 @@ public class KindWorkers<S> implements Workers<S> {
     final Enlistments<S> enlistments;
     final StateUpdater<S> updater;
     final CallerRules rules;
-    final KindQueries queries;
+    private final Eraser eraser;
 
     private final WorkerKind<S> kind;
     private final KindOnCommit<S> onCommit;
@@ -93,7 +93,7 @@ public class KindWorkers<S> implements Workers<S> {
         this.encoder = new WorkerEncoder<>(kind);
         this.enlistments = new Enlistments<>(encoder, rosters, clock);
         this.updater = new StateUpdater<>(encoder, rosters, clock);
-        this.queries = new KindQueries(rosters, clock);
+        this.eraser = new Eraser(rosters, clock);
         this.onCommit = new KindOnCommit<>(this);
         this.watches = new Watches(kind.name(), rosters, rosters::pollWatches);
         this.rules = new CallerRules(rosters);
@@ -295,31 +295,28 @@ public class KindWorkers<S> implements Workers<S> {
 
     @Override
     public long terminateAll(WorkerQuery query) {
-        return rules.apply(Operation.TERMINATE_ALL, _ -> queries.terminate(query));
+        return rules.apply(
+                Operation.TERMINATE_ALL,
+                _ -> rosters.terminate(
+                        UUID.randomUUID(), rosters.finder().forChange(queries().selection(query)), clock.millis()));
     }
 
     @Override
     public void erase(String name) {
-        WorkerId worker = new WorkerId(new RosterId(kind.name(), rosters.key(encoder.checkLookup(name))), name);
-        rules.run(Operation.ERASE, _ -> eraseInSteps(worker));
+        rules.run(Operation.ERASE, _ -> eraser.erase(encoder.checkLookup(name)));
     }
 
-    /**
-     * The command and its save do most of the work, as one atomic change. The steps around them do what would take too
-     * long for a save, or lies outside the roster. Each step is idempotent, so a retry completes a failed call.
-     */
-    private void eraseInSteps(WorkerId worker) {
-        String name = worker.name();
-        try {
-            List<UUID> followUps = rosters.dropWaitingChanges(worker);
-            rosters.change(name, new WorkerCommand.EraseWorker(UUID.randomUUID(), worker, followUps, clock.millis()));
-            rosters.dropLeftovers(worker);
-        } catch (WorkersUnavailableException e) {
-            throw new WorkersUnavailableException(
-                    "'%s' of %s may be only partly erased, so erase it again: %s"
-                            .formatted(name, kind.name(), e.getMessage()),
-                    e);
-        }
+    @Override
+    public long eraseAll(WorkerQuery query) {
+        return eraseAll(queries().selection(query), Long.MAX_VALUE);
+    }
+
+    long eraseAll(Selection selection, long until) {
+        return rules.apply(Operation.ERASE_ALL, _ -> eraser.eraseAll(selection, until));
+    }
+
+    private QueryTranslator queries() {
+        return new QueryTranslator(new StateFields(kind.codec()), clock);
     }
 
     private boolean control(String name, CommandHandler.Control control) {
@@ -329,8 +326,8 @@ public class KindWorkers<S> implements Workers<S> {
                 > 0;
     }
 
-    private WorkerSelection named(String name) {
-        return WorkerSelection.named(List.of(encoder.checkLookup(name)));
+    private Selection named(String name) {
+        return Selection.of(encoder.checkLookup(name));
     }
 
     // ---- Changes that belong to a commit
@@ -361,29 +358,40 @@ public class KindWorkers<S> implements Workers<S> {
 
     @Override
     public Stream<Status<S>> stream() {
-        return rules.apply(Operation.READ, _ -> rosters.workers().flatMap(worker -> status(worker).stream()));
+        return rules.apply(Operation.READ, _ -> rosters.workers().map(this::statusOf));
     }
 
     @Override
     public WorkerPage<S> page(WorkerQuery query, int number, int size) {
-        SnapshotPage page = rules.apply(Operation.READ, _ -> queries.page(query, number, size));
-        return new WorkerPage<>(
-                page.content().stream().map(this::statusOf).toList(), number, size, page.totalElements());
+        Paging paging = new Paging(number, size);
+        Page page = rules.apply(
+                Operation.READ,
+                _ -> rosters.finder().page(queries().selection(query), queries().order(query), paging));
+        return new WorkerPage<>(page.workers().stream().map(this::statusOf).toList(), number, size, page.total());
     }
 
     @Override
     public long count(WorkerQuery query) {
-        return rules.apply(Operation.READ, _ -> queries.count(query));
+        return rules.apply(Operation.READ, _ -> rosters.finder().count(queries().selection(query)));
     }
 
     @Override
     public Map<String, Long> countByInstance() {
-        return rules.apply(Operation.READ, _ -> queries.countByInstance());
+        // Only the sizes matter, so the sweep names no real instance
+        return rules
+                .apply(Operation.READ, _ -> rosters.query(rosters.keys(), new RosterQuery.Sweep(new UUID(0, 0))))
+                .entrySet()
+                .stream()
+                .filter(roster -> roster.getValue().workers() > 0)
+                .collect(Collectors.toUnmodifiableMap(
+                        roster -> rosters.ownerName(roster.getKey()),
+                        roster -> (long) roster.getValue().workers(),
+                        Long::sum));
     }
 
     @Override
     public String instanceOf(String name) {
-        return rules.apply(Operation.READ, _ -> rosters.ownerName(rosters.key(encoder.checkLookup(name))));
+        return rules.apply(Operation.READ, _ -> rosters.instanceOf(encoder.checkLookup(name)));
     }
 
     @Override
@@ -393,16 +401,15 @@ public class KindWorkers<S> implements Workers<S> {
     }
 
     private Optional<Status<S>> status(@Nullable WorkerSnapshot found) {
-        return Optional.ofNullable(found).map(rosters::locate).map(this::statusOf);
+        return Optional.ofNullable(found).map(this::statusOf);
     }
 
-    private Status<S> statusOf(LocatedWorker located) {
-        WorkerSnapshot worker = located.worker();
+    private Status<S> statusOf(WorkerSnapshot worker) {
         WorkerEntry entry = WorkerEntry.of(worker);
         return new Status<>(
                 worker.name(),
                 kind.read(worker).state(),
-                located.instance(),
+                rosters.instanceOf(worker.name()),
                 worker.nextTurnAt() == WorkerSnapshot.NEVER ? null : Instant.ofEpochMilli(worker.nextTurnAt()),
                 entry.paused(),
                 Watches.lastFailure(entry));
@@ -421,10 +428,10 @@ public class KindWorkers<S> implements Workers<S> {
     /** Finds the end of a worker that is absent. Asks the roster first, because ends move from there to the store. */
     Optional<WorkerSnapshot> lastEnd(String name) {
         long since = clock.millis() - kind.settings().keepEnded().toMillis();
-        return rosters.query(Set.of(rosters.key(name)), new WorkerCommand.FindRecentlyEnded(name)).values().stream()
-                .flatMap(slice -> slice.workers().stream())
-                .filter(ended -> ended.name().equals(name) && ended.endedAt() >= since)
-                .reduce((earlier, later) -> later)
+        return rosters.query(Set.of(rosters.key(name)), new WorkerCommand.FindLastEnd(name)).values().stream()
+                .flatMap(found -> Stream.ofNullable(found.worker()))
+                .filter(ended -> ended.endedAt() >= since)
+                .findAny()
                 .or(() -> rules.apply(Operation.FIND_ENDED, _ -> rosters.findStoredEnd(name, since)));
     }
 

@@ -21,6 +21,7 @@ enum Operation {
     TERMINATE("terminate", "%s.terminate"),
     TERMINATE_ALL("terminateAll", "%s.terminate for each worker that page finds"),
     ERASE("erase", ""),
+    ERASE_ALL("eraseAll", ""),
 
     /** Each method of {@code onCommit()}. */
     ON_COMMIT("onCommit()", ""),

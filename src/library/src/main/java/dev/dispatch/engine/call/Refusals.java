@@ -25,7 +25,7 @@ record Refusals(String kind) {
                     causeForOnCommit(context),
                     isInTurn ? "use afterTurn(turn)" : remedyForOnCommit(context));
         }
-        if (operation == Operation.ERASE) {
+        if (operation == Operation.ERASE || operation == Operation.ERASE_ALL) {
             return refuse(operation, place, "a rollback cannot undo it", OUTSIDE);
         }
         String cause =

@@ -8,8 +8,8 @@ import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.member.PeerQuery;
 import dev.dispatch.engine.model.history.FailureGroup;
+import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.roster.CallTimes;
-import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -38,7 +38,7 @@ public final class InstanceSurvey {
 
     private record FailedCalls(List<FailureGroup> all) {}
 
-    private record ForgetFailedCalls(WorkerId worker) {}
+    private record ForgetFailedCalls(String kind, NameFilter workers) {}
 
     private final Cluster cluster;
     private final PeerQuery<Record, Record> query;
@@ -49,12 +49,12 @@ public final class InstanceSurvey {
             HazelcastInstance hazelcast,
             Supplier<List<Delay>> own,
             Function<String, List<FailureGroup>> calls,
-            Consumer<WorkerId> forget) {
+            BiConsumer<String, NameFilter> forget) {
         this.cluster = hazelcast.getCluster();
         this.query = new PeerQuery<>(hazelcast, TIMEOUT);
         this.erasures = new PeerQuery<>(hazelcast, CallTimes.TIMEOUT);
         PeerQuery.answer(hazelcast.getUserContext(), ForgetFailedCalls.class, question -> {
-            forget.accept(question.worker());
+            forget.accept(question.kind(), question.workers());
             return true;
         });
         PeerQuery.answer(hazelcast.getUserContext(), FindDelays.class, question -> new Delays(own.get()));
@@ -88,10 +88,11 @@ public final class InstanceSurvey {
     }
 
     /** Throws a {@link WorkersUnavailableException} unless each instance confirms, or leaves the cluster. */
-    public void forgetFailedCalls(WorkerId worker) {
+    public void forgetFailedCalls(String kind, NameFilter workers) {
         Map<Member, CompletableFuture<Boolean>> answers = new HashMap<>();
         cluster.getMembers()
-                .forEach(each -> answers.put(each, erasures.ask(each.getUuid(), new ForgetFailedCalls(worker))));
+                .forEach(each -> answers.put(
+                        each, erasures.ask(each.getUuid(), new ForgetFailedCalls(kind, workers.shortened()))));
         answers.forEach((member, answer) -> {
             try {
                 var _ = answer.join();

@@ -14,9 +14,8 @@ import dev.dispatch.engine.instances.Gate;
 import dev.dispatch.engine.instances.Instance;
 import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.instances.Permit;
+import dev.dispatch.engine.model.query.Search.Result;
 import dev.dispatch.engine.model.roster.CallTimes;
-import dev.dispatch.engine.model.roster.Slice;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.worker.WorkersUnavailableException;
@@ -34,6 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -123,10 +123,6 @@ public class ReplicatingClient implements RosterClient {
     }
 
     @Override
-    public LocatedWorker locate(WorkerSnapshot worker) {
-        return rosters.locate(worker);
-    }
-
     public String ownerName(int key) {
         return rosters.ownerName(key);
     }
@@ -168,7 +164,7 @@ public class ReplicatingClient implements RosterClient {
                 gate().confirmChange(ticket);
                 return rosters.submit(key, new MemoryCommand(command));
             };
-            answers.put(key, await(start, Objects.requireNonNull(sent.get(key)), repeat, Objects::nonNull));
+            answers.put(key, await(start, Objects.requireNonNull(sent.get(key)), repeat, () -> true, Objects::nonNull));
         });
         gate().confirmChange(ticket);
         return answers;
@@ -246,19 +242,27 @@ public class ReplicatingClient implements RosterClient {
     @Override
     public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
         long start = nanoTime().getAsLong();
-        return query(start, keys, ifCompared(awaitPermit(start), query));
-    }
-
-    private <R> Map<Integer, R> query(long start, Set<Integer> keys, RosterQuery<R> query) {
+        RosterQuery<R> sent = ifCompared(awaitPermit(start), query);
+        List<String> owners = query.isScan() ? ownersOf(keys) : List.of();
+        BooleanSupplier mayBeLost = () -> !ownersOf(keys).equals(owners);
         if (keys.size() == 1) { // takes a fraction of the time
             int key = keys.iterator().next();
             R answer = this.<@Nullable R>await(
                     start,
-                    () -> rosters.submit(key, query),
+                    () -> rosters.submit(key, sent),
+                    mayBeLost,
                     each -> isComplete(start, keys, each == null ? Set.of() : keys));
             return answer == null ? Map.of() : Map.of(key, answer);
         }
-        return await(start, () -> rosters.submit(keys, query), answers -> isComplete(start, keys, answers.keySet()));
+        return await(
+                start,
+                () -> rosters.submit(keys, sent),
+                mayBeLost,
+                answers -> isComplete(start, keys, answers.keySet()));
+    }
+
+    private List<String> ownersOf(Set<Integer> keys) {
+        return keys.stream().map(this::ownerName).toList();
     }
 
     private static <R> RosterQuery<R> ifCompared(Permit permit, RosterQuery<R> query) {
@@ -266,7 +270,7 @@ public class ReplicatingClient implements RosterClient {
     }
 
     @Override
-    public CompletableFuture<Slice> queryOnce(int key, RosterQuery<Slice> query) {
+    public CompletableFuture<Result> queryOnce(int key, RosterQuery<Result> query) {
         Permit permit = gate().permit();
         if (!permit.isGranted() || gate().awaitsOwnPromotion()) {
             return CompletableFuture.failedFuture(new WorkersUnavailableException(permit.reason(), null));
@@ -278,11 +282,11 @@ public class ReplicatingClient implements RosterClient {
                 .orTimeout(CallTimes.ATTEMPT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private Slice requireLoaded(@Nullable Slice answer) {
+    private Result requireLoaded(@Nullable Result answer) {
         if (answer == null && rosters().areStored()) {
             throw new WorkersUnavailableException(rosters().whyMissing, null);
         }
-        return answer == null ? NO_WORKERS : answer;
+        return answer == null ? Result.NONE : answer;
     }
 
     /** Whether no stored roster is missing. Throws if a missing roster does not fit into the heaps. */
@@ -293,7 +297,7 @@ public class ReplicatingClient implements RosterClient {
         int missing =
                 keys.stream().filter(key -> !answered.contains(key)).findAny().orElseThrow();
         String shortage = this.<@Nullable String>await(
-                start, () -> rosters().submit(missing, new FindHeapShortage()), any -> true);
+                start, () -> rosters().submit(missing, new FindHeapShortage()), () -> true, any -> true);
         if (shortage != null) {
             throw new WorkersUnavailableException(shortage, null);
         }
@@ -322,15 +326,21 @@ public class ReplicatingClient implements RosterClient {
      * Sends an idempotent request, and waits for the answer. Repeats the request if members leave or do not answer, or
      * if rosters are not loaded yet, until {@link CallTimes#TIMEOUT} has passed since the {@code nanoTime}
      * {@code start}.
+     *
+     * @param mayBeLost whether a late request is sent again
      */
     private <R extends @Nullable Object> R await(
-            long start, Supplier<CompletionStage<R>> request, Predicate<R> isLoaded) {
-        return await(start, request.get(), request, isLoaded);
+            long start, Supplier<CompletionStage<R>> request, BooleanSupplier mayBeLost, Predicate<R> isLoaded) {
+        return await(start, request.get(), request, mayBeLost, isLoaded);
     }
 
     /** The same for a request whose first attempt is already {@code sent}. */
     private <R extends @Nullable Object> R await(
-            long start, CompletionStage<R> sent, Supplier<CompletionStage<R>> request, Predicate<R> isLoaded) {
+            long start,
+            CompletionStage<R> sent,
+            Supplier<CompletionStage<R>> request,
+            BooleanSupplier mayBeLost,
+            Predicate<R> isLoaded) {
         CompletionStage<R> answer = sent;
         while (true) {
             long left = Math.max(0, CallTimes.TIMEOUT.toNanos() - (nanoTime.getAsLong() - start));
@@ -352,7 +362,7 @@ public class ReplicatingClient implements RosterClient {
                     throw timedOut(e);
                 }
                 // a slow answer to an earlier attempt is as good
-                answer = answer.applyToEither(request.get(), Function.identity());
+                answer = mayBeLost.getAsBoolean() ? answer.applyToEither(request.get(), Function.identity()) : answer;
                 continue;
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

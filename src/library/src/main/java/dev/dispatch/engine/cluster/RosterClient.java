@@ -2,14 +2,13 @@ package dev.dispatch.engine.cluster;
 
 import dev.dispatch.engine.cluster.protocol.RosterCommand;
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
-import dev.dispatch.engine.model.roster.Slice;
+import dev.dispatch.engine.model.query.NameFilter;
+import dev.dispatch.engine.model.query.Order;
+import dev.dispatch.engine.model.query.Search.Result;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.WorkerLookupResult;
-import dev.dispatch.engine.model.roster.WorkerOrder;
-import dev.dispatch.engine.model.roster.WorkerSearch;
-import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.worker.InsufficientMemoryException;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +26,6 @@ import java.util.stream.Stream;
  */
 public interface RosterClient {
     int PAGE_SIZE = 1_000;
-    Slice NO_WORKERS = new Slice(0, 0, List.of());
 
     Set<Integer> keys();
 
@@ -52,11 +50,16 @@ public interface RosterClient {
     /**
      * Asks one roster for workers. In a cluster, it does not block, and fails where {@link #query} would wait or retry.
      */
-    default CompletableFuture<Slice> queryOnce(int key, RosterQuery<Slice> query) {
-        return CompletableFuture.completedFuture(query(Set.of(key), query).getOrDefault(key, NO_WORKERS));
+    default CompletableFuture<Result> queryOnce(int key, RosterQuery<Result> query) {
+        return CompletableFuture.completedFuture(query(Set.of(key), query).getOrDefault(key, Result.NONE));
     }
 
-    LocatedWorker locate(WorkerSnapshot worker);
+    /** The name of the instance that owns a roster, as far as this instance knows. */
+    String ownerName(int key);
+
+    default String instanceOf(String name) {
+        return ownerName(key(name));
+    }
 
     /** Looks up the living worker of exactly this name. */
     default WorkerLookupResult lookUp(String name) {
@@ -64,19 +67,22 @@ public interface RosterClient {
         return query(Set.of(key), new RosterQuery.FindWorker(name)).getOrDefault(key, WorkerLookupResult.UNKNOWN);
     }
 
-    default WorkerSelection.Count count(WorkerSelection selection) {
-        Map<Integer, WorkerSelection> parts = byKey(selection);
+    /** Asks those of some rosters that may have selected workers. */
+    default <R> Map<Integer, R> query(
+            Set<Integer> keys, Selection selection, Function<Selection, RosterQuery<R>> query) {
+        Map<Integer, Selection> parts = split(selection);
+        parts.keySet().retainAll(keys);
+        if (selection.names().list().size() <= NameFilter.SHORT_LIST) {
+            return parts.isEmpty() ? Map.of() : query(parts.keySet(), query.apply(selection));
+        }
         // Each roster gets all names of a query, so a long list goes to one roster after the other
-        Stream<Map<Integer, WorkerSelection.Count>> counts = selection.names().size() <= PAGE_SIZE
-                ? Stream.of(query(parts.keySet(), new RosterQuery.CountSelection(selection)))
-                : parts.entrySet().stream()
-                        .map(part -> query(Set.of(part.getKey()), new RosterQuery.CountSelection(part.getValue())));
-        return counts.flatMap(each -> each.values().stream())
-                .reduce(WorkerSelection.Count.NONE, WorkerSelection.Count::plus);
+        Map<Integer, R> answers = new HashMap<>();
+        parts.forEach((key, part) -> answers.putAll(query(Set.of(key), query.apply(part))));
+        return answers;
     }
 
     /** Removes the selected workers, and returns how many. A repeated command changes nothing and returns the same. */
-    default int terminate(UUID command, WorkerSelection selection, long now) {
+    default int terminate(UUID command, Selection selection, long now) {
         return change(selection, part -> new RosterCommand.Terminate(command, part, now));
     }
 
@@ -86,43 +92,22 @@ public interface RosterClient {
     }
 
     /** Sends each roster a command for its part of a selection, and returns the sum of the answers. */
-    default int change(WorkerSelection selection, Function<WorkerSelection, RosterCommand<Integer>> command) {
+    default int change(Selection selection, Function<Selection, RosterCommand<Integer>> command) {
         Map<Integer, RosterCommand<Integer>> commands = new HashMap<>();
-        resolve(selection).forEach((key, part) -> commands.put(key, command.apply(part)));
+        split(selection).forEach((key, part) -> commands.put(key, command.apply(part)));
         return change(commands);
     }
 
-    /**
-     * Splits a selection into one part for each roster. A search with letters beyond ASCII is first resolved to names
-     * at the owners. Members may run JDKs with different Unicode versions, so a backup could otherwise match other
-     * workers than its owner.
-     */
-    default Map<Integer, WorkerSelection> resolve(WorkerSelection selection) {
-        Map<Integer, WorkerSelection> parts = byKey(selection);
-        String search = selection.search();
-        if (search != null && !StandardCharsets.US_ASCII.newEncoder().canEncode(search)) {
-            WorkerSelection none = new WorkerSelection(List.of(), null, selection.enlistedUntil(), selection.filter());
-            parts.replaceAll((key, part) -> none); // such a roster may have executed the command before
-            WorkerSearch query = new WorkerSearch(search, WorkerOrder.NAME, false, null);
-            query(keys(), new RosterQuery.SelectWorkers(query, Integer.MAX_VALUE))
-                    .forEach((key, found) -> parts.put(
-                            key,
-                            none.withNames(found.workers().stream()
-                                    .map(WorkerSnapshot::name)
-                                    .toList())));
-        }
-        return parts;
-    }
-
     /** The part of a selection for each roster that may have some of its workers. */
-    private Map<Integer, WorkerSelection> byKey(WorkerSelection selection) {
-        Map<Integer, WorkerSelection> parts = new HashMap<>();
-        if (selection.search() != null) {
-            keys().forEach(key -> parts.put(key, selection));
-        } else {
-            selection.names().stream()
+    private Map<Integer, Selection> split(Selection selection) {
+        Map<Integer, Selection> parts = new HashMap<>();
+        NameFilter names = selection.names();
+        if (names.isListed()) {
+            names.list().stream()
                     .collect(Collectors.groupingBy(this::key))
-                    .forEach((key, names) -> parts.put(key, selection.withNames(names)));
+                    .forEach((key, some) -> parts.put(key, selection.with(names.among(some))));
+        } else {
+            keys().forEach(key -> parts.put(key, selection));
         }
         return parts;
     }
@@ -137,13 +122,15 @@ public interface RosterClient {
      * worker twice, and each one that lives throughout.
      */
     default Stream<List<WorkerSnapshot>> pages(int key) {
-        RosterQuery.Names all = query(Set.of(key), new RosterQuery.ListNames()).get(key);
+        RosterQuery.Names all = query(
+                        Set.of(key), new RosterQuery.FindNames(Selection.ALL, RosterQuery.FindNames.Which.LIVING))
+                .get(key);
         List<String> names = all == null
                 ? List.of()
-                : all.names().stream().sorted(WorkerOrder.BY_NAME).toList();
+                : all.names().stream().sorted(Order.TEXTS).toList();
         return IntStream.iterate(0, from -> from < names.size(), from -> from + PAGE_SIZE)
                 .mapToObj(from -> names.subList(from, Math.min(from + PAGE_SIZE, names.size())))
                 .flatMap(page -> query(Set.of(key), new RosterQuery.FindWorkers(page)).values().stream())
-                .map(Slice::workers);
+                .map(found -> found.workers().toList());
     }
 }

@@ -2,9 +2,8 @@ package dev.dispatch.engine.cluster;
 
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.member.transport.BatchScope;
-import dev.dispatch.engine.model.roster.Slice;
-import dev.dispatch.engine.model.roster.WorkerOrder;
-import dev.dispatch.engine.model.roster.WorkerSearch;
+import dev.dispatch.engine.model.query.Search;
+import dev.dispatch.engine.model.query.Search.Result;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -29,12 +28,11 @@ final class RosterScan {
     /** A later batch aims at so many workers. Their states take heap and grow stale until they are consumed. */
     private static final int READ_AHEAD = 32;
 
-    private static final RosterQuery<Slice> FIRST_WORKERS =
-            new RosterQuery.SelectWorkers(new WorkerSearch("", WorkerOrder.NAME, false, null), SMALL);
+    private static final RosterQuery<Result> FIRST_WORKERS = new RosterQuery.FindHits(Search.forFirstWorkers(SMALL));
 
     private final RosterClient client;
     private final Set<Integer> unread;
-    private final Map<Integer, CompletableFuture<Slice>> answers = new HashMap<>();
+    private final Map<Integer, CompletableFuture<Result>> answers = new HashMap<>();
     private long rostersSeen;
     private long workersSeen;
 
@@ -44,20 +42,20 @@ final class RosterScan {
     }
 
     Stream<WorkerSnapshot> read(int key) {
-        CompletableFuture<Slice> answer = takeAnswer(key);
+        CompletableFuture<Result> answer = takeAnswer(key);
         // After a failure, pages() retries, and reports the cause
-        Slice first =
+        Result first =
                 answer == null ? null : answer.exceptionally(failure -> null).join();
         if (first != null) {
             count(first);
         }
         return first != null && first.matching() <= SMALL
-                ? first.workers().stream()
+                ? first.workers()
                 : client.pages(key).flatMap(List::stream);
     }
 
     /** Sends the next batch if it is needed. Returns null once the rosters have turned out to be large. */
-    private synchronized @Nullable CompletableFuture<Slice> takeAnswer(int key) {
+    private synchronized @Nullable CompletableFuture<Result> takeAnswer(int key) {
         if (unread.remove(key) && workersSeen <= SMALL * rostersSeen) {
             // Names spread evenly, so the rosters seen so far predict the size of the others
             long size = Math.max(FIRST_BATCH, READ_AHEAD * rostersSeen / (workersSeen + 1));
@@ -69,7 +67,7 @@ final class RosterScan {
         return answers.remove(key);
     }
 
-    private synchronized void count(Slice roster) {
+    private synchronized void count(Result roster) {
         rostersSeen++;
         workersSeen += roster.matching();
     }

@@ -22,7 +22,6 @@ import dev.dispatch.engine.member.transport.BatchScope;
 import dev.dispatch.engine.member.transport.EntryId;
 import dev.dispatch.engine.member.transport.Transport;
 import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.HashMap;
@@ -288,22 +287,10 @@ public class Rosters {
         }
     }
 
-    /** Says where a worker lives, as far as this instance knows. A local read. */
-    public LocatedWorker locate(WorkerSnapshot worker) {
-        UUID member = ownerId(key(worker.name()));
-        return new LocatedWorker(worker, member, nameOf(member));
-    }
-
     /** The name of the instance where the workers of a roster live. A local read. */
     public String ownerName(int key) {
-        return nameOf(ownerId(key));
-    }
-
-    private UUID ownerId(int key) {
-        return owner(key).map(Member::getUuid).orElseGet(() -> instances.self().id());
-    }
-
-    private String nameOf(UUID member) {
+        UUID member =
+                owner(key).map(Member::getUuid).orElseGet(() -> instances.self().id());
         return instances.nameOf(member).orElse("unknown");
     }
 }

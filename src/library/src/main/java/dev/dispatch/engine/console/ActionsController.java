@@ -2,21 +2,20 @@ package dev.dispatch.engine.console;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.dispatch.engine.call.KindClient;
-import dev.dispatch.engine.cluster.PageRequest;
+import dev.dispatch.engine.cluster.WorkerFinder;
+import dev.dispatch.engine.cluster.protocol.RosterQuery.FindNames.Which;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.CommandHandler;
+import dev.dispatch.engine.model.query.Selection;
+import dev.dispatch.engine.model.query.Selection.Condition;
 import dev.dispatch.engine.model.roster.WorkerName;
-import dev.dispatch.engine.model.roster.WorkerSearch;
-import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.springframework.http.HttpStatus;
@@ -34,8 +33,8 @@ import tools.jackson.databind.JsonNode;
  * <ul>
  *   <li>{@code {"names": ["Printer"]}}: the named workers, up to 500.
  *   <li>{@code {"all": true}}: all workers of the kind.
- *   <li>{@code {"search": "Print", "status": "failing"}}: the matching workers. {@code state} and {@code cause} work
- *       too.
+ *   <li>{@code {"search": "Print", "status": "failing"}}: the matching workers. {@code prefix}, {@code state} and
+ *       {@code cause} work too. A blank text is refused.
  * </ul>
  *
  * <p>{@code /retry} takes only failing workers, so its body needs that status or a cause. It ends the backoff of what
@@ -47,7 +46,6 @@ import tools.jackson.databind.JsonNode;
  */
 record ActionsController(KindLookup kinds) {
     private static final int MAX_BODY_BYTES = 512 * 1_024;
-    private static final Set<String> CRITERIA = Set.of("search", "status", "cause", "state");
     private static final int UNLIMITED = Integer.MAX_VALUE;
     private static final Map<String, String> PAST_TENSE =
             Map.of("run", "ran", "retry", "retried", "pause", "paused", "resume", "resumed", "terminate", "terminated");
@@ -62,7 +60,7 @@ record ActionsController(KindLookup kinds) {
     ServerResponse terminate(ServerRequest request) {
         KindClient<?> kind = kinds.of(request);
         String name = Objects.requireNonNull(KindLookup.withName(request).get("name"));
-        WorkerSelection named = WorkerSelection.named(List.of(WorkerName.requireUnchanged(name)));
+        Selection named = Selection.of(WorkerName.requireUnchanged(name));
         if (apply(request, kind, "terminate", named, UNLIMITED).workers() == 0) {
             throw KindLookup.noWorker(name);
         }
@@ -70,68 +68,54 @@ record ActionsController(KindLookup kinds) {
     }
 
     ServerResponse terminateAll(ServerRequest request) {
-        Map<String, String> parameters = Http.parameters(request, "search", "all", "state");
-        String search = PageRequest.search(parameters.getOrDefault("search", ""));
-        WorkerSearch.Filter filter = KindLookup.filter(null, null, parameters.getOrDefault("state", ""));
+        Map<String, String> parameters = Http.parameters(request, "search", "prefix", "all", "state");
+        String all = Objects.requireNonNullElse(parameters.remove("all"), "false");
+        boolean isUnfiltered = parameters.values().stream().allMatch(String::isEmpty);
         Assert.isTrue(
-                parameters.getOrDefault("all", "false").equals(String.valueOf(search.isEmpty() && filter == null)),
-                "Set either search=… or all=true; state=… can narrow or replace the search");
-        WorkerSelection matching = new WorkerSelection(List.of(), search, Long.MAX_VALUE, filter);
-        Outcome outcome = apply(request, kinds.of(request), "terminate", matching, UNLIMITED);
+                all.equals(String.valueOf(isUnfiltered)),
+                "Set either search=… or all=true; prefix=… and state=… can narrow or replace the search");
+        Selection selection = isUnfiltered ? Selection.ALL : QueryParameters.selection(parameters);
+        Outcome outcome = apply(request, kinds.of(request), "terminate", selection, UNLIMITED);
         return Http.json(Map.of("terminated", outcome.workers()));
     }
 
     ServerResponse applyAction(ServerRequest request) throws IOException {
         Map<String, String> guards = Http.parameters(request, "atMost", "until");
-        int atMost = PageRequest.number(guards, "atMost", UNLIMITED);
+        int atMost = Http.number(guards, "atMost", UNLIMITED);
         Assert.isTrue(atMost >= 0, "atMost must be 0 or more, not " + atMost);
         KindClient<?> kind = kinds.of(request);
-        WorkerSelection asked = selection(Http.body(request, MAX_BODY_BYTES));
-        WorkerSelection selection =
-                new WorkerSelection(asked.names(), asked.search(), Http.until(guards.get("until")), asked.filter());
+        Selection selection =
+                QueryParameters.selection(Http.body(request, MAX_BODY_BYTES)).until(Http.until(guards.get("until")));
         return Http.json(apply(request, kind, request.pathVariable("action"), selection, atMost));
     }
 
     private static Outcome apply(
-            ServerRequest request, KindClient<?> kind, String action, WorkerSelection asked, int atMost) {
-        WorkerSearch.Filter filter = asked.filter();
+            ServerRequest request, KindClient<?> kind, String action, Selection asked, int atMost) {
         Assert.isTrue(
-                !action.equals("retry") || asked.isOfFailing(),
+                !action.equals("retry") || asked.condition() == Condition.FAILING,
                 "Only failing workers can be retried; set the status failing, or a cause");
-        boolean needsNames = atMost != UNLIMITED || (filter != null && filter.readsStates());
-        WorkerSelection selection = needsNames ? presentMatches(kind, asked, atMost) : asked;
-        // Counted first, because the turns change which workers match
-        int paused = action.equals("run") || action.equals("retry")
-                ? kind.rosters().count(paused(selection)).workers()
-                : 0;
-        int selected = paused == 0 ? 0 : kind.rosters().count(selection).workers();
-        int changed = change(request, kind, action, selection, AuditLog.describe(asked));
-        return new Outcome(changed, Math.max(0, Math.min(paused, selected - changed)));
-    }
-
-    private static WorkerSelection presentMatches(KindClient<?> kind, WorkerSelection selection, int atMost) {
-        WorkerSelection matches = kind.pager().presentMatches(selection);
-        if (matches.names().size() > atMost) {
-            throw new ResponseStatusException(
-                    HttpStatus.CONFLICT, matches.names().size() + " match by now. Nothing was changed");
+        Assert.isTrue(asked.condition() != Condition.ENDED, "Ended workers can only be listed and erased");
+        WorkerFinder finder = kind.finder();
+        Selection selection = finder.forChange(asked);
+        if (atMost != UNLIMITED) {
+            selection = selection.named(finder.names(selection, Which.LIVING));
+            int matches = selection.names().list().size();
+            if (matches > atMost) {
+                throw new ResponseStatusException(HttpStatus.CONFLICT, matches + " match by now. Nothing was changed");
+            }
         }
-        return matches;
-    }
-
-    /**
-     * The paused workers with the names or the search of a selection. A selection has only one filter, so its own is
-     * dropped.
-     */
-    private static WorkerSelection paused(WorkerSelection selection) {
-        return new WorkerSelection(
-                selection.names(),
-                selection.search(),
-                selection.enlistedUntil(),
-                KindLookup.filter("paused", null, ""));
+        // Counted first, because the turns change which workers match. A selection has only one condition, so this
+        // count can be too high
+        long paused = action.equals("run") || action.equals("retry")
+                ? finder.count(selection.inCondition(Condition.PAUSED, 0, 0))
+                : 0;
+        long selected = paused == 0 ? 0 : finder.count(selection);
+        int changed = change(request, kind, action, selection, AuditLog.describe(asked));
+        return new Outcome(changed, Math.clamp(selected - changed, 0, (int) paused));
     }
 
     private static int change(
-            ServerRequest request, KindClient<?> kind, String action, WorkerSelection selection, String description) {
+            ServerRequest request, KindClient<?> kind, String action, Selection selection, String description) {
         UUID command = UUID.randomUUID();
         long now = System.currentTimeMillis();
         String subject = kind.kind().name() + ": " + description;
@@ -157,23 +141,26 @@ record ActionsController(KindLookup kinds) {
         }
     }
 
-    /** Calls {@code Workers.erase} for the body {@code {"name": "Ada"}}. Answers 204, also if nothing was kept. */
+    /**
+     * Calls {@code Workers.erase} for the body {@code {"name": "Ada"}}, and answers 204. For the body of an action, it
+     * calls {@code eraseAll}, and answers under how many names something was kept.
+     */
     ServerResponse erase(ServerRequest request) throws IOException {
-        Http.parameters(request);
+        long until = Http.until(Http.parameters(request, "until").get("until"));
         KindClient<?> kind = kinds.of(request);
         JsonNode body = Http.body(request, MAX_BODY_BYTES);
-        Assert.isTrue(body.size() == 1 && body.path("name").isString(), "The body must be {\"name\": \"…\"}");
-        String name = WorkerName.requireUnchanged(body.get("name").stringValue());
-        String change = "erased the worker of %s whose name has the SHA-256 %s"
-                .formatted(kind.kind().name(), AuditLog.hash(name));
+        boolean isSingle = body.size() == 1 && body.path("name").isString();
+        Selection selection =
+                isSingle ? QueryParameters.selection(QueryParameters.texts(body)) : QueryParameters.selection(body);
+        String subject = kind.kind().name() + ": " + AuditLog.describeErased(selection);
         try {
-            kind.bean().erase(name);
+            long erased = kind.eraseAll(selection, until);
+            AuditLog.log(request, "erased %d of %s".formatted(erased, subject));
+            return isSingle ? ServerResponse.noContent().build() : Http.json(Map.of("workers", erased));
         } catch (WorkersUnavailableException e) {
-            AuditLog.log(request, "may have " + change);
+            AuditLog.log(request, "may have erased some of " + subject);
             throw e;
         }
-        AuditLog.log(request, change);
-        return ServerResponse.noContent().build();
     }
 
     /** Replaces a state, unless it has changed since the person read it. */
@@ -228,30 +215,5 @@ record ActionsController(KindLookup kinds) {
             AuditLog.log(request, "may have " + change);
             throw e;
         }
-    }
-
-    private static WorkerSelection selection(JsonNode body) {
-        JsonNode names = body.path("names");
-        if (body.size() == 1 && names.isArray()) {
-            Assert.isTrue(
-                    names.size() <= PageRequest.MAX_SIZE && names.valueStream().allMatch(JsonNode::isString),
-                    "'names' must be at most " + PageRequest.MAX_SIZE + " strings");
-            return WorkerSelection.named(names.valueStream()
-                    .map(JsonNode::stringValue)
-                    .map(WorkerName::requireUnchanged)
-                    .toList());
-        }
-        String search = PageRequest.search(body.path("search").stringValue(""));
-        WorkerSearch.Filter filter = KindLookup.filter(
-                body.path("status").stringValue(null),
-                body.path("cause").stringValue(null),
-                body.path("state").stringValue(""));
-        boolean hasCriteria = CRITERIA.containsAll(body.propertyNames())
-                && body.valueStream().allMatch(JsonNode::isString)
-                && (filter != null || !search.isEmpty());
-        Assert.isTrue(
-                hasCriteria || (body.size() == 1 && body.path("all").booleanValue(false)),
-                "The body must be one of {\"names\": [\"…\"]}, {\"search\": \"…\"} and {\"all\": true}; a search can have a status, a cause and a state");
-        return new WorkerSelection(List.of(), search, Long.MAX_VALUE, filter);
     }
 }

@@ -1,7 +1,9 @@
 package dev.dispatch.engine.console;
 
-import dev.dispatch.engine.model.roster.WorkerSearch;
-import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.query.NameFilter;
+import dev.dispatch.engine.model.query.SearchText;
+import dev.dispatch.engine.model.query.Selection;
+import dev.dispatch.engine.model.query.Selection.Condition;
 import dev.dispatch.worker.Workers;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -26,22 +28,31 @@ final class AuditLog {
 
     private AuditLog() {}
 
-    static String describe(WorkerSelection selection) {
-        List<String> names = selection.names();
-        String search = selection.search();
-        WorkerSearch.Filter filter = selection.filter();
-        if (search == null) {
+    static String describe(Selection selection) {
+        NameFilter filter = selection.names();
+        List<String> names = filter.list();
+        if (filter.isListed()) {
             return names.stream()
                     .limit(LOGGED_NAMES)
                     .collect(Collectors.joining("', '", "'", names.size() > LOGGED_NAMES ? "', …" : "'"));
         }
         return "all"
-                + (filter == null || filter.condition() == WorkerSearch.Filter.Condition.ANY
-                        ? ""
-                        : " " + Http.text(filter.condition()))
-                + (filter == null || filter.cause() == 0 ? "" : " with the cause " + KindLookup.id(filter.cause()))
-                + (search.isEmpty() ? "" : " matching '" + search + "'")
-                + (filter != null && filter.readsStates() ? " with a given text in their state" : "");
+                + (selection.condition() == Condition.ANY ? "" : " " + Http.text(selection.condition()))
+                + (selection.cause() == 0 ? "" : " with the cause " + KindLookup.id(selection.cause()))
+                + (filter.prefix() == null ? "" : " beginning with '" + filter.prefix() + "'")
+                + (filter.part() == null ? "" : " matching '" + filter.part().text() + "'")
+                + (selection.readsStates() ? " with a given text in their state" : "");
+    }
+
+    /** Like {@link #describe}, with hashes in the place of names and their parts. */
+    static String describeErased(Selection selection) {
+        NameFilter filter = selection.names();
+        NameFilter hashed = new NameFilter(
+                filter.isListed(),
+                filter.list().stream().map(AuditLog::hash).toList(),
+                filter.prefix() == null ? null : hash(filter.prefix()),
+                filter.part() == null ? null : SearchText.of(hash(filter.part().text())));
+        return describe(selection.with(hashed)) + " (texts as SHA-256)";
     }
 
     /** Stands for the name of an erased worker, because a name can be personal data too. */

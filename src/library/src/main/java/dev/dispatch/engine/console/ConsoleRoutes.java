@@ -72,11 +72,10 @@ public record ConsoleRoutes(
 
     public RouterFunction<ServerResponse> routes() {
         KindsController kindsApi = new KindsController(kinds);
-        WorkersController workers = new WorkersController(kinds, store, instances, traceUrl);
+        WorkersController workers = new WorkersController(kinds, instances, traceUrl);
         ActionsController actions = new ActionsController(kinds);
-        DeadLetterSearch search = new DeadLetterSearch(store);
-        MessagesController messages = new MessagesController(kinds, search);
-        MessageActionsController messageActions = new MessageActionsController(kinds, search);
+        MessagesController messages = new MessagesController(kinds);
+        MessageActionsController messageActions = new MessageActionsController(kinds);
         InstancesController instancesApi = new InstancesController(instances, overview);
         PausesController pausesApi = new PausesController(kinds, pauses);
         String api = root + "/api/workers";

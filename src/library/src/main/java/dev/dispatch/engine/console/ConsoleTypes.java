@@ -3,7 +3,7 @@ package dev.dispatch.engine.console;
 import static dev.dispatch.engine.member.RecordCodec.recordType;
 
 import dev.dispatch.engine.member.CompactType;
-import dev.dispatch.engine.model.value.MessageSelection;
+import dev.dispatch.engine.model.query.MessageSelection;
 import java.util.List;
 
 /** The Compact types of what only the console sends to rosters, and of the answers. */

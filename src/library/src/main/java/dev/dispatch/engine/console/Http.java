@@ -2,16 +2,21 @@ package dev.dispatch.engine.console;
 
 import static org.springframework.http.HttpStatus.NOT_FOUND;
 
-import dev.dispatch.engine.cluster.PageRequest;
+import dev.dispatch.engine.model.query.Paging;
 import java.io.IOException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
+import org.springframework.util.Assert;
+import org.springframework.util.StringUtils;
 import org.springframework.web.server.ResponseStatusException;
 import org.springframework.web.servlet.function.RequestPredicates;
 import org.springframework.web.servlet.function.ServerRequest;
@@ -34,16 +39,40 @@ final class Http {
 
     /** The place of a page in its list. The fields are those of Spring Data. */
     record PageMetadata(int size, int number, long totalElements, long totalPages) {
-        static PageMetadata of(PageRequest page, long total) {
-            return new PageMetadata(page.size(), page.page(), total, (total + page.size() - 1) / page.size());
+        static PageMetadata of(Paging page, long total) {
+            return new PageMetadata(page.size(), page.number(), total, (total + page.size() - 1) / page.size());
         }
     }
 
     private Http() {}
 
-    /** The parameters of the query, which {@link PageRequest#parameters} checks against the known ones. */
+    /**
+     * The parameters of the query string. Rejects unknown and repeated ones, because ignoring a mistyped one could
+     * terminate the wrong workers.
+     */
     static Map<String, String> parameters(ServerRequest request, String... known) {
-        return PageRequest.parameters(request.servletRequest().getQueryString(), List.of(known));
+        String allowed = known.length == 0 ? "none are allowed here" : "allowed: " + String.join(", ", known);
+        Map<String, String> parameters = new HashMap<>();
+        // Not the parameters of the request: containers drop a malformed one, or answer with an error page
+        for (String pair :
+                StringUtils.tokenizeToStringArray(request.servletRequest().getQueryString(), "&")) {
+            String[] parts = pair.split("=", 2);
+            String name = URLDecoder.decode(parts[0], StandardCharsets.UTF_8);
+            Assert.isTrue(List.of(known).contains(name), "Unknown parameter '" + name + "'; " + allowed);
+            String before =
+                    parameters.put(name, parts.length == 1 ? "" : URLDecoder.decode(parts[1], StandardCharsets.UTF_8));
+            Assert.isNull(before, "Parameter '" + name + "' must be given only once");
+        }
+        return parameters;
+    }
+
+    static int number(Map<String, String> parameters, String name, int ifMissing) {
+        String value = parameters.get(name);
+        try {
+            return value == null ? ifMissing : Integer.parseInt(value);
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException(name + " must be a whole number, not '" + value + "'", e);
+        }
     }
 
     static JsonNode body(ServerRequest request, long maxBytes) throws IOException {

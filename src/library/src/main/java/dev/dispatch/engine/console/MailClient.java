@@ -12,8 +12,8 @@ import dev.dispatch.engine.console.MailQueries.SortKey;
 import dev.dispatch.engine.model.MailOperations;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.roster.WorkerSelection;
-import dev.dispatch.engine.model.value.MessageSelection;
+import dev.dispatch.engine.model.query.MessageSelection;
+import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.Collection;
@@ -203,10 +203,10 @@ record MailClient(
     }
 
     private <R> Map<Integer, R> query(MessageSelection selection, RosterQuery<R> query) {
-        WorkerSelection workers = selection.workers();
-        Set<Integer> keys = workers.search() != null
+        NameFilter workers = selection.workers();
+        Set<Integer> keys = !workers.isListed()
                 ? rosters.keys()
-                : workers.names().stream().map(rosters::key).collect(Collectors.toSet());
+                : workers.list().stream().map(rosters::key).collect(Collectors.toSet());
         return keys.isEmpty() ? Map.of() : rosters.query(keys, query);
     }
 }

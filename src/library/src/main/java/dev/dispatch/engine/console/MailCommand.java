@@ -3,7 +3,7 @@ package dev.dispatch.engine.console;
 import dev.dispatch.engine.cluster.protocol.RosterCommand;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.value.MessageSelection;
+import dev.dispatch.engine.model.query.MessageSelection;
 import dev.dispatch.engine.model.value.NewWorker;
 import java.util.List;
 import java.util.UUID;
@@ -31,7 +31,6 @@ interface MailCommand extends RosterCommand<Integer> {
         }
     }
 
-    /** Must select by names, because a search may match other names on a backup with another JDK. */
     record Discard(UUID command, MessageSelection selection, long now) implements MailCommand {
         @Override
         public Discard at(long ownerTime) {
@@ -46,7 +45,7 @@ interface MailCommand extends RosterCommand<Integer> {
 
         @Override
         public Predicate<String> affectedNames() {
-            return selection.workers().selectsName();
+            return selection.workers().matcher();
         }
     }
 }

@@ -4,9 +4,9 @@ import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.model.MailOperations;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.query.MessageSelection;
+import dev.dispatch.engine.model.query.SearchText;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
-import dev.dispatch.engine.model.value.MessageSelection;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.regex.Pattern;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -88,15 +88,14 @@ final class MailQueries {
 
     record Ids(Set<UUID> all) {}
 
-    /** Searches those bodies that the roster has not left to the store, in any case. */
-    record SearchBodies(MessageSelection selection, String text) implements RosterQuery<Ids> {
+    /** Searches those bodies that the roster has not left to the store. */
+    record SearchBodies(MessageSelection selection, SearchText text) implements RosterQuery<Ids> {
         @Override
         public Ids run(WorkerRoster roster) {
-            Pattern pattern = Pattern.compile(text, Pattern.LITERAL | Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
+            Predicate<byte[]> matches = text.jsonMatcher();
             return new Ids(mailOf(roster)
                     .select(selection)
-                    .filter(each -> pattern.matcher(new String(each.message().body(), StandardCharsets.UTF_8))
-                            .find())
+                    .filter(each -> matches.test(each.message().body()))
                     .map(Envelope::id)
                     .collect(Collectors.toSet()));
         }

@@ -1,17 +1,15 @@
 package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.call.KindClient;
-import dev.dispatch.engine.cluster.PageRequest;
-import dev.dispatch.engine.model.roster.WorkerName;
-import dev.dispatch.engine.model.roster.WorkerSelection;
-import dev.dispatch.engine.model.value.MessageSelection;
+import dev.dispatch.engine.model.query.MessageSelection;
+import dev.dispatch.engine.model.query.NameFilter;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.io.IOException;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -45,7 +43,7 @@ import tools.jackson.databind.JsonNode;
  * <p>A retry skips a dead letter if its mailbox is full. It also does so if the worker is unknown, and {@code initial}
  * creates none.
  */
-record MessageActionsController(KindLookup kinds, DeadLetterSearch search) {
+record MessageActionsController(KindLookup kinds) {
     private static final int MAX_BODY_BYTES = 4_096;
 
     /** The fields that a body may have together, besides {@code until}. */
@@ -74,7 +72,8 @@ record MessageActionsController(KindLookup kinds, DeadLetterSearch search) {
                     "This instance has no Receiver bean %s. Retry at an instance that has the bean"
                             .formatted(kind.name()));
         }
-        MailClient mail = search.narrow(client, selection, body.path("body").stringValue(null));
+        MailClient mail =
+                DeadLetterSearch.narrow(client, selection, body.path("body").stringValue(null));
         return audited(
                 request,
                 "retried",
@@ -89,7 +88,8 @@ record MessageActionsController(KindLookup kinds, DeadLetterSearch search) {
         KindClient<?> client = kinds.of(request);
         JsonNode body = Http.body(request, MAX_BODY_BYTES);
         MessageSelection selection = selection(request, body);
-        MailClient mail = search.narrow(client, selection, body.path("body").stringValue(null));
+        MailClient mail =
+                DeadLetterSearch.narrow(client, selection, body.path("body").stringValue(null));
         return audited(request, "discarded", describe(request, selection, body), () -> mail.discard(selection));
     }
 
@@ -108,7 +108,7 @@ record MessageActionsController(KindLookup kinds, DeadLetterSearch search) {
                 .formatted(
                         selection.isDead() ? "dead letters" : "messages",
                         request.pathVariable("kind"),
-                        AuditLog.describe(selection.workers()),
+                        AuditLog.describe(Selection.ALL.with(selection.workers())),
                         selection.ids().isEmpty() ? "" : " " + selection.ids(),
                         body.has("body") ? " with a given text in their JSON" : "");
     }
@@ -127,19 +127,17 @@ record MessageActionsController(KindLookup kinds, DeadLetterSearch search) {
 
     private static MessageSelection selection(ServerRequest request, JsonNode body) {
         Http.parameters(request);
-        String search = PageRequest.search(body.path("search").stringValue(""));
         Assert.isTrue(
-                hasKnownForm(body) && body.has("search") != search.isEmpty(),
+                hasKnownForm(body),
                 "The body must be one of {\"name\": \"…\", \"id\": \"…\"}, {\"name\": \"…\", \"all\": true}, {\"search\": \"…\"} and {\"all\": true}; each can have until. For dead letters, \"body\": \"…\" can narrow a search, or replace all");
+        NameFilter names = QueryParameters.names(QueryParameters.texts(body));
+        Selection.ALL.with(names).requireNoBlankText();
         boolean isDead = request.pathVariable("list").equals("dead-letters");
         Assert.isTrue(isDead || body.has("name"), "The body must have the name of the worker whose messages wait");
         Assert.isTrue(isDead || !body.has("body"), "Only the JSON of dead letters can be searched");
         return new MessageSelection(
                 isDead,
-                body.has("name")
-                        ? WorkerSelection.named(List.of(
-                                WorkerName.requireUnchanged(body.get("name").stringValue())))
-                        : WorkerSelection.matching(search),
+                names,
                 body.has("id") ? Set.of(id(body.get("id").stringValue())) : Set.of(),
                 Http.until(body.path("until").stringValue(null)));
     }

@@ -1,13 +1,12 @@
 package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.call.KindClient;
-import dev.dispatch.engine.cluster.PageRequest;
 import dev.dispatch.engine.console.Http.PageMetadata;
 import dev.dispatch.engine.console.MessageResource.Status;
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.query.MessageSelection;
+import dev.dispatch.engine.model.query.Paging;
 import dev.dispatch.engine.model.roster.WorkerName;
-import dev.dispatch.engine.model.roster.WorkerSelection;
-import dev.dispatch.engine.model.value.MessageSelection;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,7 +20,7 @@ import org.springframework.web.servlet.function.ServerRequest;
 import org.springframework.web.servlet.function.ServerResponse;
 
 /** The API that lists the mailbox of a worker, and the dead letters of a worker or a kind. */
-record MessagesController(KindLookup kinds, DeadLetterSearch search) {
+record MessagesController(KindLookup kinds) {
     /** Each roster sends the sort keys of all pages up to the requested one, so the depth has a limit. */
     private static final int MAX_DEAD_LETTERS = 10_000;
 
@@ -36,11 +35,11 @@ record MessagesController(KindLookup kinds, DeadLetterSearch search) {
     ServerResponse mailbox(ServerRequest request) {
         KindClient<?> kind = kinds.of(request);
         Map<String, String> parameters = KindLookup.withName(request, "page", "size");
-        PageRequest page = page(parameters);
+        Paging page = QueryParameters.paging(parameters);
         String name = WorkerName.requireUnchanged(Objects.requireNonNull(parameters.get("name")));
         int key = kind.rosters().key(name);
         MailQueries.Mailbox mailbox = kind.rosters()
-                .query(Set.of(key), new MailQueries.FindMailbox(name, page.page() * page.size(), page.size()))
+                .query(Set.of(key), new MailQueries.FindMailbox(name, page.offset(), page.size()))
                 .get(key);
         if (mailbox == null || mailbox.worker() == null) {
             return json(List.of(), page, 0, 0);
@@ -48,7 +47,7 @@ record MessagesController(KindLookup kinds, DeadLetterSearch search) {
         boolean isStranded = kinds.stranded().apply(kind.kind().name()).containsKey(key);
         List<MessageResource> content = new ArrayList<>();
         for (Envelope message : mailbox.messages()) {
-            Status status = page.page() == 0 && content.isEmpty()
+            Status status = page.number() == 0 && content.isEmpty()
                     ? Status.ofFirst(message, WorkerEntry.of(mailbox.worker()), isStranded, System.currentTimeMillis())
                     : Status.QUEUED;
             content.add(MessageResource.of(message, status));
@@ -59,31 +58,24 @@ record MessagesController(KindLookup kinds, DeadLetterSearch search) {
     ServerResponse deadLetters(ServerRequest request) {
         KindClient<?> kind = kinds.of(request);
         Map<String, String> parameters = Http.parameters(request, "body", "name", "page", "search", "size");
-        PageRequest page = page(parameters);
-        String name = parameters.get("name");
-        Assert.isTrue(name == null || !parameters.containsKey("search"), "Set name or search, but not both");
-        int offset = page.page() * page.size();
+        Paging page = QueryParameters.paging(parameters);
         Assert.isTrue(
-                offset < MAX_DEAD_LETTERS,
+                !parameters.containsKey("name") || !parameters.containsKey("search"),
+                "Set name or search, but not both");
+        Assert.isTrue(
+                page.offset() < MAX_DEAD_LETTERS,
                 "Only the latest " + MAX_DEAD_LETTERS
                         + " dead letters are listed. Find others by name, search or body");
-        WorkerSelection workers = name == null
-                ? WorkerSelection.matching(page.search())
-                : WorkerSelection.named(List.of(WorkerName.requireUnchanged(name)));
-        MessageSelection selection = MessageSelection.deadLetters(workers);
-        MailClient.DeadLetters found =
-                search.narrow(kind, selection, parameters.get("body")).deadLetters(selection, offset, page.size());
+        MessageSelection selection = MessageSelection.deadLetters(QueryParameters.names(parameters));
+        MailClient.DeadLetters found = DeadLetterSearch.narrow(kind, selection, parameters.get("body"))
+                .deadLetters(selection, page.offset(), page.size());
         List<MessageResource> content = found.page().stream()
                 .map(each -> MessageResource.of(each, Status.DEAD))
                 .toList();
         return json(content, page, found.total(), found.latestAt());
     }
 
-    private static PageRequest page(Map<String, String> parameters) {
-        return PageRequest.of(parameters, WorkerEntry.SORT_KEYS, "Messages");
-    }
-
-    private static ServerResponse json(List<MessageResource> content, PageRequest page, long total, long until) {
+    private static ServerResponse json(List<MessageResource> content, Paging page, long total, long until) {
         return Http.json(new PageResource(
                 content, PageMetadata.of(page, total), total == 0 ? null : Instant.ofEpochMilli(until)));
     }

@@ -2,17 +2,19 @@ package dev.dispatch.engine.model;
 
 import dev.dispatch.engine.model.WorkerLifecycle.Event;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.NameIndex;
-import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
-import dev.dispatch.engine.model.value.WorkerId;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -198,13 +200,13 @@ public final class CommandHandler {
     }
 
     /** Applies an action to the selected workers, and returns their number. Idempotent for each command id. */
-    public int control(UUID command, WorkerSelection selection, Control action, long now) {
+    public int control(UUID command, Selection selection, Control action, long now) {
         Integer earlierAnswer = population.processed.answerTo(command);
         if (earlierAnswer != null) {
             return earlierAnswer;
         }
         int changed = 0;
-        for (int slot : workers.slots(selection)) {
+        for (int slot : new RosterSearch(workers, selection).slots()) {
             WorkerEntry entry = workers.entry(slot);
             if ((action == Control.RUN && !Event.RUN_NOW.isAllowedFor(entry))
                     || (action == Control.RETRY && !isRetriable(slot, entry))) {
@@ -226,8 +228,8 @@ public final class CommandHandler {
     }
 
     /** Retries the message instead if the worker was selected for its failure, and only that message fails. */
-    private void run(int slot, WorkerEntry entry, WorkerSelection selection, long now) {
-        if (selection.isOfFailing() && !entry.isFailing()) {
+    private void run(int slot, WorkerEntry entry, Selection selection, long now) {
+        if (selection.condition() == Selection.Condition.FAILING && !entry.isFailing()) {
             retry(slot, entry, now);
         } else {
             lifecycle.runNow(slot, entry, now);
@@ -274,23 +276,23 @@ public final class CommandHandler {
     }
 
     /**
-     * Terminates a worker if it lives, and drops all that the roster has of its name. Only the tombstone stays, which
-     * has a hash of the name. Idempotent for each command id.
-     *
-     * @param followUps the ids of the follow-ups for this worker that the caller has removed from their sources. They
-     *     count as applied, because their delivery may be under way
+     * Terminates workers if they live, and drops all that the roster has of their names. Only the tombstones stay,
+     * which have hashes of the names. Idempotent for each command id.
      */
-    public int erase(UUID command, WorkerId worker, List<UUID> followUps, long now) {
+    public int erase(UUID command, Erase erase, long now) {
         return population.processed.once(command, () -> {
-            followUps.forEach(id -> population.processed.record(id, 1));
-            mail.erase(worker, now); // first, so that no message becomes a dead letter
-            int slot = workers.find(worker.name());
-            if (slot != NameIndex.ABSENT) {
-                terminate(slot, now);
+            erase.followUps().forEach(id -> population.processed.record(id, 1));
+            // A namesake may have enlisted since the caller has looked
+            Set<String> names = new LinkedHashSet<>(erase.names());
+            names.removeIf(name -> workers.snapshotOf(name) instanceof WorkerSnapshot living
+                    && living.enlistedAt() > erase.selection().enlistedUntil());
+            mail.erase(erase.kind(), names, now); // first, so that no message becomes a dead letter
+            new RosterSearch(workers, Selection.ALL.named(names)).slots().forEach(slot -> terminate(slot, now));
+            statistics.forgetEnds(erase.selection().endedMatcher().or(ended -> names.contains(ended.name())));
+            if (!erase.keepsRows()) {
+                names.forEach(changes::erased);
             }
-            statistics.forgetEnds(worker.name());
-            changes.erased(worker.name());
-            return 1;
+            return names.size();
         });
     }
 
@@ -325,6 +327,17 @@ public final class CommandHandler {
         population.processed.record(command, answer.ordinal());
         return answer;
     }
+
+    /**
+     * What to erase in a roster.
+     *
+     * @param selection also drops the ended workers whose names a later worker has taken
+     * @param followUps the ids of the follow-ups for these names that the caller has removed from their sources. They
+     *     count as applied, because their delivery may be under way
+     * @param keepsRows whether the store keeps the ended workers for now
+     */
+    public record Erase(
+            String kind, Selection selection, List<String> names, List<UUID> followUps, boolean keepsRows) {}
 
     /**
      * The deadline that a worker gets because a deploy has changed its schedule.

@@ -7,26 +7,16 @@ import dev.dispatch.engine.model.mailbox.Mailboxes;
 import dev.dispatch.engine.model.memory.DeadlineIndex;
 import dev.dispatch.engine.model.memory.EntryCounts;
 import dev.dispatch.engine.model.memory.PackedEntries;
-import dev.dispatch.engine.model.memory.TextPattern;
 import dev.dispatch.engine.model.roster.NameIndex;
 import dev.dispatch.engine.model.roster.RosterSnapshot;
-import dev.dispatch.engine.model.roster.StateField;
-import dev.dispatch.engine.model.roster.WorkerOrder;
-import dev.dispatch.engine.model.roster.WorkerSearch;
-import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Cutoff;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.IntPredicate;
-import java.util.function.IntToLongFunction;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -88,11 +78,6 @@ final class EntryColumns {
     /** The slot of a worker, or {@link NameIndex#ABSENT}. */
     int find(String worker) {
         return index.find(worker, name);
-    }
-
-    /** A copy of all names. */
-    List<String> names() {
-        return Arrays.asList(Arrays.copyOf(name, size));
     }
 
     @Nullable
@@ -261,70 +246,6 @@ final class EntryColumns {
             return History.Detail.ALL;
         }
         return earlierLines() < MAX_EARLIER_LINES ? History.Detail.FAILURES : History.Detail.MINIMAL;
-    }
-
-    /** The key of each slot in an order. It ignores the instance, which is the same for all workers of a roster. */
-    IntToLongFunction ranks(WorkerOrder order) {
-        return switch (order.field()) {
-            case WorkerOrder.TURNS -> slot -> turns[slot];
-            case WorkerOrder.NEXT_TURN -> slot -> nextTurnAt[slot];
-            case WorkerOrder.ENLISTED -> slot -> enlistedAt[slot];
-            // All other keys of a packed worker are zero
-            default ->
-                slot -> {
-                    WorkerEntry entry = entryIfUnpacked(slot);
-                    return entry == null ? 0 : WorkerEntry.SORT_KEYS.number(order.field(), entry);
-                };
-        };
-    }
-
-    /**
-     * The selected slots, highest first: removing a slot moves the last worker into it, and that worker is not
-     * selected.
-     */
-    List<Integer> slots(WorkerSelection selection) {
-        Predicate<String> selected = selection.selectsName();
-        WorkerSearch.Filter filter = selection.filter();
-        IntStream slots = selection.search() == null
-                ? selection.names().stream().mapToInt(this::find).filter(slot -> slot != NameIndex.ABSENT)
-                : IntStream.range(0, size).filter(slot -> selected.test(name[slot]));
-        return slots.filter(slot -> enlistedAt[slot] <= selection.enlistedUntil())
-                .filter(filter == null ? slot -> true : matcher(filter))
-                .boxed()
-                .sorted(Comparator.reverseOrder())
-                .toList();
-    }
-
-    IntPredicate matcher(WorkerSearch query) {
-        IntPredicate byName = slot -> query.matches(name[slot]);
-        WorkerSearch.Filter filter = query.filter();
-        return filter == null ? byName : byName.and(matcher(filter));
-    }
-
-    private IntPredicate matcher(WorkerSearch.Filter filter) {
-        IntPredicate matcher = slot -> enlistedAt[slot] < filter.enlistedBefore() && isInCondition(slot, filter);
-        if (!filter.state().isEmpty()) {
-            TextPattern text = new TextPattern(filter.state());
-            matcher = matcher.and(slot -> text.occursIn(entry(slot).state()));
-        }
-        for (StateField.Match match : filter.fields()) {
-            matcher = matcher.and(slot -> match.test(entry(slot)));
-        }
-        return matcher;
-    }
-
-    private boolean isInCondition(int slot, WorkerSearch.Filter filter) {
-        WorkerEntry entry = entryIfUnpacked(slot);
-        return switch (filter.condition()) {
-            case ANY -> true;
-            case OVERDUE -> isOverdue(slot, filter.now());
-            case RUNNING -> entry != null && entry.attempt() != null;
-            case PAUSED -> entry != null && entry.paused();
-            case GAVE_UP -> entry != null && entry.hasGivenUp();
-            case HAS_MESSAGES -> firstMessage(slot) != null;
-            case UNSCHEDULED -> nextTurnAt[slot] == WorkerSnapshot.NEVER;
-            case FAILING -> PresentFailure.hasCause(this, slot, filter.cause());
-        };
     }
 
     boolean isOverdue(int slot, long now) {

@@ -4,8 +4,8 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.MailCount;
 import dev.dispatch.engine.model.mailbox.Mailboxes;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.query.MessageSelection;
 import dev.dispatch.engine.model.roster.NameIndex;
-import dev.dispatch.engine.model.value.MessageSelection;
 import dev.dispatch.engine.model.value.NewWorker;
 import java.util.Collection;
 import java.util.Comparator;
@@ -50,10 +50,10 @@ public final class MailOperations {
 
     /** Waiting messages come in the order of their mailboxes, and dead letters in any order. */
     public Stream<Envelope> select(MessageSelection selection) {
-        Predicate<String> selectsName = selection.workers().selectsName();
+        Predicate<String> selectsName = selection.workers().matcher();
         Stream<Envelope> ofWorkers = selection.isDead()
                 ? deadLetters(selection.ids()).filter(each -> selectsName.test(each.name()))
-                : selection.workers().names().stream().flatMap(name -> mailbox(name).stream());
+                : selection.workers().list().stream().flatMap(name -> mailbox(name).stream());
         return ofWorkers.filter(each -> MessageSelection.timeOf(each) <= selection.until()
                 && (selection.ids().isEmpty() || selection.ids().contains(each.id())));
     }

@@ -3,8 +3,6 @@ package dev.dispatch.engine.model;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Envelope;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
-import dev.dispatch.engine.model.value.EntryBuilder;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Failure;
 import org.jspecify.annotations.Nullable;
@@ -66,27 +64,5 @@ public final class PresentFailure {
                 Math.max(lastAt, first.failingSince()),
                 prefix + first.failure(),
                 FailureGroup.cause(place, first.failure(), first.name()));
-    }
-
-    /**
-     * A snapshot whose entry has the present failure, even if that is the failure of a message. The pager needs it for
-     * an order by failures, because it ranks the workers of all rosters by their snapshots.
-     */
-    static WorkerSnapshot forRanking(EntryColumns workers, int slot) {
-        WorkerSnapshot worker = workers.asStored(slot);
-        Failure failure = of(workers, slot);
-        if (failure == null) {
-            return worker;
-        }
-        EntryBuilder entry = new EntryBuilder(WorkerEntry.of(worker));
-        entry.failure = failure;
-        return new WorkerSnapshot(
-                worker.name(), entry.build(), worker.enlistedAt(), worker.turns(), worker.nextTurnAt(), 0, null);
-    }
-
-    /** Whether {@link #forRanking} has replaced the last failure of the turn by that of a message. */
-    public static boolean hidesTurn(WorkerSnapshot worker) {
-        Failure failure = WorkerEntry.of(worker).failure();
-        return failure != null && failure.dueAt() == History.NO_DUE_TIME;
     }
 }

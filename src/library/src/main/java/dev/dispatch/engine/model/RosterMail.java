@@ -21,7 +21,6 @@ import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerId;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -554,7 +553,8 @@ public final class RosterMail {
     }
 
     /** Null if only the store can have the last worker of this name. */
-    private @Nullable WorkerSnapshot lastEnded(String name) {
+    @Nullable
+    WorkerSnapshot lastEnded(String name) {
         WorkerSnapshot unsaved = changes.hasStore() ? changes.log().unsavedEnd(name) : null;
         return unsaved != null ? unsaved : statistics.lastEnded(name);
     }
@@ -586,34 +586,44 @@ public final class RosterMail {
 
     // Erasure
 
+    /** The names of all messages, replies and keys, and of their unsaved changes. A name may come several times. */
+    Stream<String> names() {
+        Stream<MailChange> unsaved = changes.hasStore()
+                ? changes.log().mail().changes().stream()
+                        .map(UnsavedMail.Change::item)
+                        .filter(item -> !(item instanceof FollowUp))
+                : Stream.of();
+        return Stream.of(mailboxes.all(), replies.all().stream(), keys.all().stream(), unsaved)
+                .flatMap(each -> each.map(MailChange::name));
+    }
+
     /**
-     * Drops the messages, dead letters, replies and keys of a name, and this roster's follow-ups for it. Follow-ups for
-     * other workers stay, because their turns have committed.
+     * Drops the messages, dead letters, replies and keys of some names, and this roster's follow-ups for them.
+     * Follow-ups for other workers stay, because their turns have committed.
      */
-    void erase(WorkerId worker, long now) {
-        String name = worker.name();
+    void erase(String kind, Set<String> names, long now) {
         replies.all().stream()
-                .filter(reply -> reply.name().equals(name))
+                .filter(reply -> names.contains(reply.name()))
                 .forEach(reply -> replies.remove(reply.message()));
-        turnLoop.forgetEvents(name);
-        keys.removeAll(name);
-        for (UUID id : followUps.idsFor(worker)) {
-            followUps.remove(id);
-            population.processed.record(id, 1); // its delivery may be under way
+        turnLoop.forgetEvents(names);
+        keys.removeAll(names);
+        for (FollowUp followUp : followUps.allFor(kind, names::contains)) {
+            followUps.remove(followUp.id());
+            population.processed.record(followUp.id(), 1); // its delivery may be under way
         }
         if (changes.hasStore()) {
             changes.log().mail().forgetIf(change -> switch (change) {
-                case FollowUp followUp -> followUp.row().workerId().equals(worker);
-                case Reply _, UsedKey _ -> change.name().equals(name);
+                case FollowUp followUp -> followUp.isFor(kind, names::contains);
+                case Reply _, UsedKey _ -> names.contains(change.name());
                 default -> false;
             });
         }
         // Sorted, because replicas can differ in the order of dead letters, but must compute the same mark
         Stream<Envelope> deadLetters = mailboxes.deadLetters().stream()
-                .filter(each -> each.name().equals(name))
+                .filter(each -> names.contains(each.name()))
                 .sorted(MailOperations.BY_ARRIVAL);
-        for (Envelope envelope :
-                Stream.concat(mailboxes.of(name).stream(), deadLetters).toList()) {
+        for (Envelope envelope : Stream.concat(names.stream().flatMap(name -> mailboxes.of(name).stream()), deadLetters)
+                .toList()) {
             remove(envelope);
             reply(envelope.message(), 0, null, "The worker was erased", now);
         }

@@ -1,125 +1,134 @@
 package dev.dispatch.engine.model;
 
-import dev.dispatch.engine.model.roster.FieldValue;
+import dev.dispatch.engine.model.query.FieldValue;
+import dev.dispatch.engine.model.query.Hit;
+import dev.dispatch.engine.model.query.NameFilter;
+import dev.dispatch.engine.model.query.Order;
+import dev.dispatch.engine.model.query.Search;
+import dev.dispatch.engine.model.query.Selection;
+import dev.dispatch.engine.model.query.StateField;
 import dev.dispatch.engine.model.roster.NameIndex;
-import dev.dispatch.engine.model.roster.Slice;
-import dev.dispatch.engine.model.roster.WorkerOrder;
-import dev.dispatch.engine.model.roster.WorkerSearch;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
-import java.util.function.IntPredicate;
-import java.util.function.IntToLongFunction;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/** One run of a query over a roster: picks and counts matching workers. */
+/** Evaluates a {@link Selection} for the living workers of a roster. Each query and each command finds them here. */
 final class RosterSearch {
     /** Samples use every tenth slot: sorting all would delay due turns by 20 ms in a roster of 20,000 workers. */
     private static final int SAMPLED = 10;
 
-    private record Found(long rank, FieldValue value, String name, int slot) {}
-
     private final EntryColumns workers;
-    private final WorkerSearch query;
-    private final IntToLongFunction ranks;
+    private final Selection selection;
 
-    /** 1 in an order by failures, -1 in an order by health, and else 0. Both orders also count failed messages. */
-    private final int failureSign;
-
-    private final @Nullable Found after;
-    private final Comparator<Found> order = this::compare;
-    private int matching;
-    private int skipped;
-
-    RosterSearch(EntryColumns workers, WorkerSearch query) {
+    RosterSearch(EntryColumns workers, Selection selection) {
         this.workers = workers;
-        this.query = query;
-        this.failureSign = switch (query.order().field()) {
-            case "failures" -> 1;
-            case "health" -> -1;
-            default -> 0;
-        };
-        this.ranks = failureSign == 0
-                ? workers.ranks(query.order())
-                : slot -> (long) failureSign * PresentFailure.attempts(workers, slot);
-        WorkerSnapshot last = query.after();
-        this.after = last == null
-                ? null
-                : new Found(
-                        query.order().rank(WorkerEntry.SORT_KEYS, last),
-                        query.order().value(last::state),
-                        last.name(),
-                        NameIndex.ABSENT);
-    }
-
-    /** The first workers in the order of the query. Uses memory for {@code limit} of them only. */
-    Slice first(int limit) {
-        PriorityQueue<Found> first = new PriorityQueue<>(order.reversed());
-        selected(1).forEach(slot -> {
-            if (first.size() < limit) {
-                first.add(found(slot));
-            } else if (limit > 0 && compare(found(slot), first.element()) < 0) {
-                first.remove();
-                first.add(found(slot));
-            }
-        });
-        return slice(first.stream().sorted(order));
+        this.selection = selection;
     }
 
     /**
-     * About every {@code step}-th worker in the order of the query; the step is a multiple of ten. Counts only a part
-     * of the workers.
+     * The selected slots, highest first: removing a slot moves the last worker into it, and that worker is not
+     * selected.
      */
-    Slice sample(int step) {
-        List<Found> some = selected(SAMPLED).mapToObj(this::found).sorted(order).toList();
-        int interval = step / SAMPLED;
-        return slice(IntStream.iterate(interval - 1, place -> place < some.size(), place -> place + interval)
-                .mapToObj(some::get));
+    List<Integer> slots() {
+        return selected(1).boxed().sorted(Comparator.reverseOrder()).toList();
     }
 
-    private Slice slice(Stream<Found> found) {
-        return new Slice(
-                matching, skipped, found.map(each -> snapshot(each.slot())).toList());
+    Stream<String> names() {
+        return selected(1).mapToObj(slot -> workers.name[slot]);
     }
 
-    private WorkerSnapshot snapshot(int slot) {
-        return failureSign == 0 ? workers.asStored(slot) : PresentFailure.forRanking(workers, slot);
+    Search.Result run(Search search) {
+        Order order = search.order();
+        Hit after = search.after();
+        boolean isSample = search.detail() == Search.Detail.SAMPLE;
+        PriorityQueue<Hit> first = new PriorityQueue<>((one, other) -> order.compare(other, one));
+        int[] slots = selected(isSample ? SAMPLED : 1).toArray();
+        if (search.limit() == 0 && after == null) {
+            return new Search.Result(slots.length, 0, List.of());
+        }
+        int skipped = 0;
+        for (int slot : slots) {
+            Hit hit = hit(slot, order);
+            if (after != null && order.compare(hit, after) <= 0) {
+                skipped++;
+            } else if (first.size() < search.limit()) {
+                first.add(hit);
+            } else if (!first.isEmpty() && order.compare(hit, first.element()) < 0) {
+                first.remove();
+                first.add(hit);
+            }
+        }
+        List<Hit> sorted = first.stream().sorted(order::compare).toList();
+        int step = isSample ? Search.SAMPLE_STEP / SAMPLED : 1;
+        List<Hit> hits = IntStream.rangeClosed(1, sorted.size() / step)
+                .mapToObj(place -> withDetail(sorted.get(place * step - 1), search.detail()))
+                .toList();
+        return new Search.Result(slots.length, skipped, hits);
+    }
+
+    private Hit withDetail(Hit hit, Search.Detail detail) {
+        return switch (detail) {
+            case SHORT_KEY, SAMPLE -> hit.withShortKey();
+            case WHOLE_KEY -> hit;
+            case WORKER -> new Hit(hit.name(), hit.rank(), hit.value(), workers.snapshotOf(hit.name()));
+        };
     }
 
     private IntStream selected(int interval) {
-        IntPredicate matcher = workers.matcher(query);
-        int slots = (workers.size() + interval - 1) / interval;
-        return IntStream.range(0, slots).map(place -> place * interval).filter(slot -> {
-            if (!matcher.test(slot)) {
-                return false;
-            }
-            matching++;
-            if (after != null && compare(found(slot), after) <= 0) {
-                skipped++;
-                return false;
-            }
-            return true;
-        });
+        NameFilter names = selection.names();
+        Predicate<String> name = names.matcher();
+        Predicate<byte[]> state = selection.stateMatcher();
+        boolean readsStates = selection.readsStates();
+        IntStream candidates = names.isListed()
+                ? names.list().stream()
+                        .mapToInt(workers::find)
+                        .filter(slot -> slot != NameIndex.ABSENT && slot % interval == 0)
+                : IntStream.range(0, Math.ceilDiv(workers.size(), interval)).map(place -> place * interval);
+        return candidates.filter(slot -> workers.enlistedAt[slot] <= selection.enlistedUntil()
+                && isInCondition(slot)
+                && name.test(workers.name[slot])
+                && (!readsStates || state.test(workers.entry(slot).state())));
     }
 
-    private Found found(int slot) {
-        FieldValue value = query.order().value(() -> workers.entry(slot));
-        return new Found(ranks.applyAsLong(slot), value, workers.name[slot], slot);
+    private boolean isInCondition(int slot) {
+        return switch (selection.condition()) {
+            case ANY -> true;
+            case OVERDUE -> workers.isOverdue(slot, selection.now());
+            case RUNNING -> has(slot, entry -> entry.attempt() != null);
+            case PAUSED -> has(slot, WorkerEntry::paused);
+            case GAVE_UP -> has(slot, WorkerEntry::hasGivenUp);
+            case HAS_MESSAGES -> workers.firstMessage(slot) != null;
+            case UNSCHEDULED -> workers.nextTurnAt[slot] == WorkerSnapshot.NEVER;
+            case FAILING -> PresentFailure.hasCause(workers, slot, selection.cause());
+            case ENDED -> false;
+        };
     }
 
-    /** Compares two workers in the order of the query. */
-    private int compare(Found one, Found other) {
-        int ascending = Long.compare(one.rank(), other.rank());
-        if (ascending == 0 && query.order().inState() != null) {
-            ascending = one.value().compareTo(other.value());
-        }
-        if (ascending == 0) {
-            ascending = WorkerOrder.BY_NAME.compare(one.name(), other.name());
-        }
-        return query.descending() ? -ascending : ascending;
+    /** For what no packed worker has. */
+    private boolean has(int slot, Predicate<WorkerEntry> property) {
+        WorkerEntry entry = workers.entryIfUnpacked(slot);
+        return entry != null && property.test(entry);
+    }
+
+    private Hit hit(int slot, Order order) {
+        long rank = switch (order.key()) {
+            case NAME, INSTANCE, FIELD -> 0;
+            case TURNS -> workers.turns[slot];
+            case NEXT_TURN -> workers.nextTurnAt[slot];
+            case ENLISTMENT -> workers.enlistedAt[slot];
+            case FAILURES -> PresentFailure.attempts(workers, slot);
+            case HEALTH -> -PresentFailure.attempts(workers, slot);
+            case PAUSED -> has(slot, WorkerEntry::paused) ? 1 : 0;
+        };
+        StateField field = order.field();
+        FieldValue value = field == null
+                ? FieldValue.NULL
+                : field.valueIn(workers.entry(slot).state());
+        return new Hit(workers.name[slot], rank, value, null);
     }
 }

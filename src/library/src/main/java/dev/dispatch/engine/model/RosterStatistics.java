@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.IntToLongFunction;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -61,9 +62,9 @@ final class RosterStatistics {
         }
     }
 
-    /** Drops the ended workers of a name, for an erasure. */
-    void forgetEnds(String name) {
-        recentlyEnded.removeIf(ended -> ended.name().equals(name));
+    /** For an erasure. */
+    void forgetEnds(Predicate<WorkerSnapshot> isErased) {
+        recentlyEnded.removeIf(isErased);
         endedBytes = recentlyEnded.stream().mapToLong(RosterBytes::ofEnded).sum();
     }
 

@@ -18,6 +18,7 @@ import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -316,7 +317,7 @@ public final class SaveLog {
      */
     private List<WorkerSnapshot> rows(EntryColumns workers) {
         Stream<String> names = isFull()
-                ? Stream.concat(workers.names().stream(), queued.keySet().stream())
+                ? Stream.concat(Arrays.stream(workers.name, 0, workers.size()), queued.keySet().stream())
                         .distinct()
                 : queued.keySet().stream();
         return names.filter(name -> !rejected.containsKey(name))
@@ -423,6 +424,10 @@ public final class SaveLog {
     WorkerSnapshot unsavedEnd(String name) {
         Change change = queued.get(name);
         return change == null ? null : change.ended();
+    }
+
+    Stream<WorkerSnapshot> unsavedEnds() {
+        return queued.values().stream().map(Change::ended).filter(Objects::nonNull);
     }
 
     boolean isErasing(String name) {

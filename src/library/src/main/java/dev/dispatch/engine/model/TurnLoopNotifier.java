@@ -9,6 +9,7 @@ import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Attempt;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,9 +142,10 @@ final class TurnLoopNotifier {
         }
     }
 
-    void forgetEvents(String name) {
-        gaveUp.removeIf(worker -> worker.name().equals(name));
-        replies.removeIf(reply -> reply.name().equals(name));
+    /** For an erasure. */
+    void forgetEvents(Set<String> names) {
+        gaveUp.removeIf(worker -> names.contains(worker.name()));
+        replies.removeIf(reply -> names.contains(reply.name()));
     }
 
     void askForSave() {

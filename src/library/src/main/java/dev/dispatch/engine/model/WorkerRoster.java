@@ -2,13 +2,13 @@ package dev.dispatch.engine.model;
 
 import dev.dispatch.engine.model.history.RosterOverview;
 import dev.dispatch.engine.model.mailbox.MailCount;
+import dev.dispatch.engine.model.query.Search;
+import dev.dispatch.engine.model.query.Selection;
+import dev.dispatch.engine.model.roster.NameIndex;
 import dev.dispatch.engine.model.roster.PackedTable;
 import dev.dispatch.engine.model.roster.ProcessedCommands;
 import dev.dispatch.engine.model.roster.RosterSnapshot;
-import dev.dispatch.engine.model.roster.Slice;
 import dev.dispatch.engine.model.roster.WorkerLookupResult;
-import dev.dispatch.engine.model.roster.WorkerSearch;
-import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.storeless.MailMerge;
 import dev.dispatch.engine.model.value.Exchange;
@@ -22,8 +22,10 @@ import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -128,11 +130,6 @@ public final class WorkerRoster {
         return workers.size();
     }
 
-    /** The names of all living workers. */
-    public List<String> names() {
-        return workers.names();
-    }
-
     /** All living workers as the store keeps them. */
     public List<WorkerSnapshot> living() {
         return IntStream.range(0, workers.size()).mapToObj(workers::asStored).toList();
@@ -151,24 +148,45 @@ public final class WorkerRoster {
         return population.tombstones.lastEnlistedAt(name);
     }
 
-    public WorkerSelection.Count count(WorkerSelection selection) {
-        return workers.slots(selection).stream()
-                .map(slot -> new WorkerSelection.Count(1, workers.enlistedAt[slot]))
-                .reduce(WorkerSelection.Count.NONE, WorkerSelection.Count::plus);
+    /** The names of the selected living workers. */
+    public List<String> names(Selection selection) {
+        return new RosterSearch(workers, selection).names().toList();
     }
 
-    public List<String> selectedNames(WorkerSelection selection) {
-        return workers.slots(selection).stream().map(slot -> workers.name[slot]).toList();
+    /** The selected names under which this roster keeps something, for an erasure. */
+    public List<String> keptNames(Selection selection) {
+        Stream<WorkerSnapshot> ends = Stream.concat(
+                statistics.recentlyEnded().stream(),
+                changes.hasStore() ? saveLog().unsavedEnds() : Stream.of());
+        return Stream.of(
+                        names(selection).stream(),
+                        ends.filter(selection.endedMatcher()).map(WorkerSnapshot::name),
+                        selection.isByName()
+                                ? mail.names().filter(selection.names().matcher())
+                                : Stream.<String>of())
+                .flatMap(Function.identity())
+                .distinct()
+                .toList();
     }
 
-    /** The first workers of a query. */
-    public Slice select(WorkerSearch query, int limit) {
-        return new RosterSearch(workers, query).first(limit);
+    /** The names of a selection's list whose latest worker fails its other filters. An erasure must spare them. */
+    public List<String> namesakes(Selection selection) {
+        Set<String> living = Set.copyOf(names(selection));
+        Predicate<WorkerSnapshot> isSelected = selection.endedMatcher();
+        return selection.names().list().stream()
+                .filter(name -> workers.find(name) != NameIndex.ABSENT
+                        ? !living.contains(name)
+                        : lastEndedEnlistment(name) > selection.enlistedUntil()
+                                || (mail.lastEnded(name) instanceof WorkerSnapshot end && !isSelected.test(end)))
+                .toList();
     }
 
-    /** About every {@code step}-th worker of a query. Counts only a part of the workers. */
-    public Slice sample(WorkerSearch query, int step) {
-        return new RosterSearch(workers, query).sample(step);
+    public @Nullable WorkerSnapshot lastEnd(String name) {
+        return mail.lastEnded(name);
+    }
+
+    public Search.Result search(Search search) {
+        return new RosterSearch(workers, search.selection()).run(search);
     }
 
     // Commands
@@ -190,15 +208,15 @@ public final class WorkerRoster {
     }
 
     /** Removes the selected workers, and returns how many. A repeated command changes nothing and returns the same. */
-    public int terminate(UUID command, WorkerSelection selection, long now) {
+    public int terminate(UUID command, Selection selection, long now) {
         Integer answer = population.processed.answerTo(command);
         if (answer != null) {
             return answer;
         }
-        if (selection.filter() == null) {
-            mail.terminateSuccessors(selection.selectsName(), now);
+        if (selection.isByName()) {
+            mail.terminateSuccessors(selection.names().matcher(), now);
         }
-        List<Integer> slots = workers.slots(selection);
+        List<Integer> slots = new RosterSearch(workers, selection).slots();
         for (int slot : slots) {
             commands.terminate(slot, now);
         }
@@ -340,18 +358,9 @@ public final class WorkerRoster {
         return statistics.overview(mailOperations().count(), now);
     }
 
-    /**
-     * The workers that ended last and whose names contain the search text, the oldest first. A worker of exactly that
-     * name is also included while its end waits for a save.
-     */
-    public List<WorkerSnapshot> recentlyEnded(String search) {
-        Predicate<String> matches = WorkerSelection.matching(search).selectsName();
-        WorkerSnapshot unsaved = changes.hasStore() && statistics.lastEnded(search) == null
-                ? saveLog().unsavedEnd(search)
-                : null;
-        return Stream.concat(Stream.ofNullable(unsaved), statistics.recentlyEnded().stream())
-                .filter(ended -> matches.test(ended.name()))
-                .toList();
+    /** The workers that ended last, the oldest first. */
+    public List<WorkerSnapshot> recentlyEnded() {
+        return statistics.recentlyEnded();
     }
 
     /** Reports each worker that ends from now on. The test kit keeps these workers in place of a store. */

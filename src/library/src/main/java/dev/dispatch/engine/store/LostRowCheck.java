@@ -4,10 +4,11 @@ import dev.dispatch.engine.cluster.ServedRosters;
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Erasure;
+import dev.dispatch.engine.model.query.Order;
+import dev.dispatch.engine.model.query.Search;
+import dev.dispatch.engine.model.query.Search.Result;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.Slice;
-import dev.dispatch.engine.model.roster.WorkerOrder;
-import dev.dispatch.engine.model.roster.WorkerSearch;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.store.tables.FencedTable;
@@ -27,8 +28,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class LostRowCheck {
 
-    private static final RosterQuery.SelectWorkers FIRST_WORKER =
-            new RosterQuery.SelectWorkers(new WorkerSearch("", WorkerOrder.NAME, false, null), 1);
+    private static final RosterQuery.FindHits FIRST_WORKER =
+            new RosterQuery.FindHits(new Search(Selection.ALL, Order.BY_NAME).taking(1, Search.Detail.SHORT_KEY));
 
     /** How long to wait for a roster. It is short, because no call is saved meanwhile. */
     private static final long TIMEOUT_MILLIS = 250;
@@ -119,7 +120,7 @@ public final class LostRowCheck {
             candidates.addAll(loaded);
         }
         RosterId id = candidates.removeFirst();
-        Slice first = rosters.submit(id, FIRST_WORKER)
+        Result first = rosters.submit(id, FIRST_WORKER)
                 .toCompletableFuture()
                 .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> {
@@ -127,9 +128,9 @@ public final class LostRowCheck {
                     return null;
                 })
                 .join();
-        return first == null || first.workers().isEmpty()
+        return first == null || first.hits().isEmpty()
                 ? null
-                : table.find(id, first.workers().get(0).name())
+                : table.find(id, first.hits().getFirst().name())
                         .map(worker -> canaryOf(id, worker))
                         .orElse(null);
     }

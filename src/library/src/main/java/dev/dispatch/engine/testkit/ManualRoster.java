@@ -5,19 +5,21 @@ import dev.dispatch.engine.beans.WorkerEventPublisher;
 import dev.dispatch.engine.call.FollowUpDelivery;
 import dev.dispatch.engine.call.KindConnection;
 import dev.dispatch.engine.call.ReplyWaiter;
-import dev.dispatch.engine.cluster.LocatedWorker;
+import dev.dispatch.engine.cluster.QueryGate;
+import dev.dispatch.engine.cluster.WorkerFinder;
 import dev.dispatch.engine.cluster.protocol.RosterCommand;
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.model.query.NameFilter;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.Sender;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Request.Option;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
-import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.StateCodec;
@@ -37,6 +39,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.Assert;
 import tools.jackson.databind.JavaType;
@@ -129,13 +133,27 @@ public final class ManualRoster<S> implements KindConnection<S> {
     }
 
     @Override
-    public List<UUID> dropWaitingChanges(WorkerId worker) {
-        return FollowUpDelivery.withdraw(clock.rosters(), worker);
+    public Set<String> findStoredEnds(Selection selection) {
+        return ends.values().stream()
+                .filter(selection.endedMatcher())
+                .map(WorkerSnapshot::name)
+                .collect(Collectors.toSet());
     }
 
     @Override
-    public void dropLeftovers(WorkerId worker) {
-        ends.remove(worker.name());
+    public Set<String> findWaitingChanges(NameFilter names) {
+        return FollowUpDelivery.targets(clock.rosters(), kind.name(), names);
+    }
+
+    @Override
+    public Map<String, List<UUID>> dropWaitingChanges(List<String> names) {
+        return FollowUpDelivery.withdraw(clock.rosters(), kind.name(), names);
+    }
+
+    @Override
+    public Set<String> dropLeftovers(NameFilter names, Set<String> spared) {
+        ends.keySet().removeIf(names.matcher().and(Predicate.not(spared::contains)));
+        return Set.of();
     }
 
     long nextDueAt() {
@@ -242,8 +260,8 @@ public final class ManualRoster<S> implements KindConnection<S> {
     }
 
     @Override
-    public LocatedWorker locate(WorkerSnapshot worker) {
-        return new LocatedWorker(worker, PROCESS, INSTANCE);
+    public WorkerFinder finder() {
+        return new WorkerFinder(kind.name(), this, new QueryGate());
     }
 
     @Override

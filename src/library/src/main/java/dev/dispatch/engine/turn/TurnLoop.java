@@ -40,6 +40,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -829,7 +830,7 @@ public final class TurnLoop<S> {
     }
 
     /** Any thread may call it. */
-    public void forgetFailedCalls(String worker) {
-        metrics.forgetFailedCalls(worker, clock.millis());
+    public void forgetFailedCalls(Predicate<String> workers) {
+        metrics.forgetFailedCalls(workers, clock.millis());
     }
 }

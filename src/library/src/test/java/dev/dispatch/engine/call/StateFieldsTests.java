@@ -9,9 +9,8 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
-import dev.dispatch.engine.model.roster.FieldValue;
-import dev.dispatch.engine.model.roster.StateField;
-import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.query.FieldValue;
+import dev.dispatch.engine.model.query.StateField;
 import dev.dispatch.engine.state.StateCodec;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -150,7 +149,7 @@ class StateFieldsTests {
     }
 
     private static boolean matches(StateField.Match match, byte[] state) {
-        return match.test(new WorkerEntry(state, WorkerEntry.Deadline.planned(0, 0), 0));
+        return match.test(state);
     }
 
     private static boolean matches(String field, @Nullable Object value, String state) {

@@ -19,7 +19,7 @@ import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.roster.Slice;
+import dev.dispatch.engine.model.query.Search;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Acknowledgment;
 import dev.dispatch.engine.model.value.Mark;
@@ -201,7 +201,7 @@ class ReplicatingClientTests {
     @Test
     void readOfAWatchFailsInsteadOfTakingAWorkerForAbsent() {
         when(cluster.rosters.areStored()).thenReturn(true);
-        assertThat(findOnce()).isCompletedWithValue(RosterClient.NO_WORKERS);
+        assertThat(findOnce()).isCompletedWithValue(Search.Result.NONE);
 
         cluster.permit = Permit.PENDING;
         assertThat(findOnce()).as("without a permit").isCompletedExceptionally();
@@ -219,7 +219,7 @@ class ReplicatingClientTests {
         assertThat(findOnce()).isCompletedExceptionally();
     }
 
-    private CompletableFuture<Slice> findOnce() {
+    private CompletableFuture<Search.Result> findOnce() {
         return client("memory", null).queryOnce(FakeCluster.ROSTER.key(), new RosterQuery.FindWorkers(List.of("Ada")));
     }
 

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dispatch.engine.cluster.protocol.RosterCommand;
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.roster.Slice;
+import dev.dispatch.engine.model.query.Search;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.TestWorkers;
@@ -64,7 +64,7 @@ class RosterClientTests {
         }
 
         @Override
-        public CompletableFuture<Slice> queryOnce(int key, RosterQuery<Slice> query) {
+        public CompletableFuture<Search.Result> queryOnce(int key, RosterQuery<Search.Result> query) {
             return isFailingOver
                     ? CompletableFuture.failedFuture(new WorkersUnavailableException("Not loaded", null))
                     : CompletableFuture.completedFuture(run(key, query));
@@ -72,13 +72,13 @@ class RosterClientTests {
 
         private <R> R run(int key, RosterQuery<R> query) {
             R answer = query.run(rosters.get(key));
-            workersRead += answer instanceof Slice slice ? slice.workers().size() : 0;
+            workersRead += answer instanceof Search.Result found ? found.hits().size() : 0;
             return answer;
         }
 
         @Override
-        public LocatedWorker locate(WorkerSnapshot worker) {
-            return new LocatedWorker(worker, FakeCluster.PROCESS, "");
+        public String ownerName(int key) {
+            return "";
         }
     }
 

@@ -2,16 +2,15 @@ package dev.dispatch.engine.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.cluster.LocatedWorker;
 import dev.dispatch.engine.cluster.RosterClient;
 import dev.dispatch.engine.cluster.protocol.RosterCommand;
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.roster.WorkerSelection;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
-import dev.dispatch.engine.model.value.MessageSelection;
+import dev.dispatch.engine.model.query.MessageSelection;
+import dev.dispatch.engine.model.query.NameFilter;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import java.util.List;
@@ -35,11 +34,10 @@ class MailClientTests {
         for (int number = 0; number < 2 * names; number++) {
             roster.mail().forward(message("W" + number % names), null, KeyCheck.NONE, LIMIT, 1);
         }
-        betweenCopies =
-                () -> roster.terminate(UUID.randomUUID(), WorkerSelection.matching(""), System.currentTimeMillis());
+        betweenCopies = () -> roster.terminate(UUID.randomUUID(), Selection.ALL, System.currentTimeMillis());
 
-        MailClient.Outcome outcome = client.retry(
-                MessageSelection.deadLetters(WorkerSelection.matching("")), name -> Optional.of(worker(name)), LIMIT);
+        MailClient.Outcome outcome =
+                client.retry(MessageSelection.deadLetters(NameFilter.ALL), name -> Optional.of(worker(name)), LIMIT);
 
         assertThat(outcome).isEqualTo(new MailClient.Outcome(2 * names, 0));
         assertThat(roster.mailOperations().deadLetters()).hasSize(2 * names);
@@ -94,8 +92,8 @@ class MailClientTests {
         }
 
         @Override
-        public LocatedWorker locate(WorkerSnapshot worker) {
-            throw new UnsupportedOperationException();
+        public String ownerName(int key) {
+            return "";
         }
     }
 }

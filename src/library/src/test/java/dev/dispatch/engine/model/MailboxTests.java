@@ -9,16 +9,16 @@ import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.model.query.MessageSelection;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.roster.Sender;
-import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.LoadCause;
 import dev.dispatch.engine.model.value.Mark;
-import dev.dispatch.engine.model.value.MessageSelection;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.OutboxRow;
@@ -29,7 +29,6 @@ import dev.dispatch.engine.model.value.TurnResult.Outcome;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
-import dev.dispatch.engine.model.value.WorkerId;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -200,7 +199,7 @@ class MailboxTests {
     void messageOfATerminatedWorkerStillAwaitsItsCheckAfterALoad(boolean isRepeat) {
         useStore();
         send("a");
-        roster.terminate(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), now);
+        roster.terminate(UUID.randomUUID(), Selection.of("Ada"), now);
         List<Envelope> saved = checkpoint().mail().messages();
         roster = WorkerRoster.stored(Mark.NONE, 8);
         saved.forEach(roster.mail()::restore);
@@ -247,7 +246,7 @@ class MailboxTests {
     @Test
     void terminatePreventsASuccessor() {
         Message first = finishBefore("a");
-        roster.terminate(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), now);
+        roster.terminate(UUID.randomUUID(), Selection.of("Ada"), now);
         roster.mail().passOn(first, KeyCheck.NONE, ADA, now);
         roster.mail().settle(first.id(), KeyCheck.NONE, now);
 
@@ -345,7 +344,7 @@ class MailboxTests {
         send("b");
         roster.saveLog().reject(List.of(new RejectedWorker("Ada", "too long")));
 
-        roster.commands().erase(UUID.randomUUID(), new WorkerId(new RosterId("notes", 0), "Ada"), List.of(), now);
+        roster.commands().erase(UUID.randomUUID(), Selections.erasing("notes", "Ada"), now);
         roster = copy();
 
         OutboxReceipt row = new OutboxReceipt("Ada", 1, now);
@@ -529,7 +528,7 @@ class MailboxTests {
     void runDuringAMessageMakesTheTurnDue() {
         send("a");
         WorkerEntry running = begin();
-        roster.commands().control(UUID.randomUUID(), WorkerSelection.matching(""), CommandHandler.Control.RUN, now);
+        roster.commands().control(UUID.randomUUID(), Selection.ALL, CommandHandler.Control.RUN, now);
         end(running, Outcome.COMPLETED);
 
         assertThat(begin().isReceiving()).isFalse();
@@ -629,7 +628,7 @@ class MailboxTests {
     @Test
     void deadLetterFromBeforeTheFirstExchangeIsReportedOnce() {
         send("a");
-        roster.terminate(UUID.randomUUID(), WorkerSelection.matching(""), now);
+        roster.terminate(UUID.randomUUID(), Selection.ALL, now);
         roster = copy();
 
         assertThat(roster.mail().takeEvents(now).deadLetters()).hasSize(1);

@@ -7,8 +7,8 @@ import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.MailCount;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.Sender;
-import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Request.Option;
@@ -73,8 +73,7 @@ class RosterCountTests {
         UUID id = new UUID(random.nextLong(), random.nextLong());
         String name = oneOf(NAMES);
         NewWorker worker = new NewWorker(name, state(), deadline());
-        WorkerSelection selection =
-                random.nextInt(30) == 0 ? WorkerSelection.matching("") : WorkerSelection.named(List.of(name));
+        Selection selection = random.nextInt(30) == 0 ? Selection.ALL : Selection.of(name);
         switch (random.nextInt(16)) {
             case 0, 1 -> roster.commands().enlist(id, NewWorkers.of(List.of(worker)), now);
             case 2 -> roster.terminate(id, selection, now);
@@ -141,7 +140,7 @@ class RosterCountTests {
         for (WorkerSnapshot worker : roster.living()) {
             bytes += heapBytes(worker) + (WorkerEntry.of(worker).failure() == null ? 0 : RosterBytes.DETAIL_BYTES);
         }
-        for (WorkerSnapshot ended : roster.recentlyEnded("")) {
+        for (WorkerSnapshot ended : roster.recentlyEnded()) {
             bytes += heapBytes(ended) + RosterBytes.DETAIL_BYTES;
         }
         return new RosterCount(

@@ -3,7 +3,6 @@ package dev.dispatch.engine.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.SaveLog.Comparison;
-import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Acknowledgment;
 import dev.dispatch.engine.model.value.Mark;
@@ -146,7 +145,7 @@ class SaveLogTests {
         enlist(
                 owner,
                 IntStream.range(0, 66_000).mapToObj(number -> "job " + number).toArray(String[]::new));
-        owner.terminate(UUID.randomUUID(), WorkerSelection.matching("job"), 2);
+        owner.terminate(UUID.randomUUID(), Selections.containing("job"), 2);
 
         RosterCheckpoint saved = save();
         assertThat(saved.isFull()).isTrue();

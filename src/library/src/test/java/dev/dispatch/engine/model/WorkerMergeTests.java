@@ -2,7 +2,7 @@ package dev.dispatch.engine.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
@@ -52,7 +52,7 @@ class WorkerMergeTests {
     }
 
     private static WorkerRoster terminated(WorkerRoster roster) {
-        roster.terminate(new UUID(0, 2), WorkerSelection.named(List.of("Ada")), NOW);
+        roster.terminate(new UUID(0, 2), Selection.of("Ada"), NOW);
         return roster;
     }
 
@@ -84,12 +84,12 @@ class WorkerMergeTests {
         long now = Instant.parse("2027-03-01T00:00:00.001Z").toEpochMilli();
         WorkerRoster side = new WorkerRoster();
         enlist(side, names("old ", 40_000), now);
-        side.terminate(UUID.randomUUID(), WorkerSelection.matching("old"), now);
+        side.terminate(UUID.randomUUID(), Selections.containing("old"), now);
         enlist(side, Stream.concat(names("ends ", 32_768), names("stays ", 1_000)), now);
         WorkerRoster other = copy(side);
-        side.terminate(UUID.randomUUID(), WorkerSelection.matching("ends"), now + 120_001);
+        side.terminate(UUID.randomUUID(), Selections.containing("ends"), now + 120_001);
 
-        assertThat(WorkerRoster.merge(other, copy(side)).names())
+        assertThat(WorkerRoster.merge(other, copy(side)).names(Selection.ALL))
                 .hasSize(1_000)
                 .allMatch(name -> name.startsWith("stays"));
         assertThat(side.bookkeepingBytes()).isLessThanOrEqualTo(65_536 * 18 + 4 * 27); // with four commands
@@ -107,7 +107,7 @@ class WorkerMergeTests {
     void tombstoneStaysForAnHourAndAtMostThreeMinutesMore() {
         WorkerRoster side = withoutAda();
         enlist(side, Stream.of("Bob"), NOW + 1_800_000);
-        side.terminate(UUID.randomUUID(), WorkerSelection.matching("Bob"), NOW + 3_600_000);
+        side.terminate(UUID.randomUUID(), Selections.containing("Bob"), NOW + 3_600_000);
         assertThat(adaInBothOrders(side, withAda())).containsOnly("gone");
 
         enlist(side, Stream.of("Eve"), NOW + 3_780_000);

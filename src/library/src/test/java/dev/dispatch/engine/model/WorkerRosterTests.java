@@ -7,9 +7,9 @@ import dev.dispatch.engine.model.CommandHandler.UpdateResult;
 import dev.dispatch.engine.model.history.Activity;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.history.RosterOverview;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
 import dev.dispatch.engine.model.roster.Sender;
-import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Answer;
@@ -181,7 +181,7 @@ class WorkerRosterTests {
                 List.of(result("Ada", begin(METROPOLIS), state("sent"), due(now), "", TurnResult.Outcome.FINISHED, 9)));
 
         WorkerSnapshot ended = WorkerRoster.of(roster.snapshot(), roster.extras())
-                .recentlyEnded("ad")
+                .recentlyEnded()
                 .get(0);
 
         assertThat(ended.cause()).isEqualTo(WorkerSnapshot.Cause.FALLEN);
@@ -197,9 +197,9 @@ class WorkerRosterTests {
         String[] names = IntStream.range(100, 600).mapToObj(n -> "w" + n).toArray(String[]::new);
         enlist(names);
 
-        roster.terminate(UUID.randomUUID(), WorkerSelection.matching(""), now);
+        roster.terminate(UUID.randomUUID(), Selection.ALL, now);
 
-        assertThat(names).allMatch(name -> roster.recentlyEnded(name).size() == 1);
+        assertThat(names).allMatch(name -> roster.lastEnd(name) != null);
     }
 
     @Test
@@ -214,8 +214,8 @@ class WorkerRosterTests {
         assertThat(roster.living())
                 .allMatch(each -> History.length(WorkerEntry.of(each).history()) == 3);
 
-        roster.terminate(UUID.randomUUID(), WorkerSelection.matching(""), now);
-        assertThat(roster.recentlyEnded("")).hasSizeBetween(40, 100);
+        roster.terminate(UUID.randomUUID(), Selection.ALL, now);
+        assertThat(roster.recentlyEnded()).hasSizeBetween(40, 100);
     }
 
     @Test
@@ -225,9 +225,8 @@ class WorkerRosterTests {
         List<Activity.Minute> before =
                 RosterOverview.minutes(List.of(roster.overview(now)), now).subList(0, 59);
 
-        roster.commands()
-                .control(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), CommandHandler.Control.RUN, now);
-        roster.terminate(UUID.randomUUID(), WorkerSelection.named(List.of("Bob")), now);
+        roster.commands().control(UUID.randomUUID(), Selection.of("Ada"), CommandHandler.Control.RUN, now);
+        roster.terminate(UUID.randomUUID(), Selection.of("Bob"), now);
         roster.commands()
                 .update(UUID.randomUUID(), "Cid", 1_000, entry("Cid").revision(), state("x"), false, due(now), now);
 
@@ -265,8 +264,7 @@ class WorkerRosterTests {
         enlistDueAt("Bob", 6_000);
         enlistDueAt("Cyd", 4_000);
         enlistDueAt("Dan", 4_000);
-        roster.commands()
-                .control(UUID.randomUUID(), WorkerSelection.named(List.of("Bob")), CommandHandler.Control.RUN, now);
+        roster.commands().control(UUID.randomUUID(), Selection.of("Bob"), CommandHandler.Control.RUN, now);
 
         assertThat(heard).containsExactly(6_000L, 4_000L, now);
     }
@@ -393,7 +391,7 @@ class WorkerRosterTests {
         enlistTraced("Bob", "is terminated");
         assertThat(roster.extras().traces()).containsExactly("is terminated");
 
-        roster.terminate(UUID.randomUUID(), WorkerSelection.named(List.of("Bob")), now);
+        roster.terminate(UUID.randomUUID(), Selection.of("Bob"), now);
 
         assertThat(roster.extras().traces()).isEmpty();
     }
@@ -488,7 +486,7 @@ class WorkerRosterTests {
         assertThat(Objects.requireNonNull(entry("Killer").failure()).message())
                 .isEqualTo("Paused, as an instance ended or ran out of memory during this turn, 3 times in a row");
 
-        roster.commands().control(UUID.randomUUID(), WorkerSelection.matching(""), Control.RESUME, now);
+        roster.commands().control(UUID.randomUUID(), Selection.ALL, Control.RESUME, now);
         begin(GOTHAM);
     }
 
@@ -496,7 +494,7 @@ class WorkerRosterTests {
     void namesakeWaitsForTheTurnOfATerminatedWorker() {
         enlist("Ada");
         long old = begin(GOTHAM);
-        roster.terminate(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), now);
+        roster.terminate(UUID.randomUUID(), Selection.of("Ada"), now);
         enlist("Ada");
         roster = WorkerRoster.of(roster.snapshot(), roster.extras());
 
@@ -572,7 +570,7 @@ class WorkerRosterTests {
     void turnThatIsWantedDuringAnotherFollowsAtOnce() {
         enlist("Ada");
         long token = begin(GOTHAM);
-        roster.commands().control(UUID.randomUUID(), WorkerSelection.matching("ada"), Control.RUN, now);
+        roster.commands().control(UUID.randomUUID(), Selections.containing("ada"), Control.RUN, now);
         assertThat(exchange(GOTHAM, 10, List.of(success("Ada", token, "done", WorkerSnapshot.NEVER)))
                         .due())
                 .hasSize(1);
@@ -755,7 +753,7 @@ class WorkerRosterTests {
         WorkerRoster larger = copy();
         begin(METROPOLIS); // which has told the larger side of its end before the merge
         if (isOfANamesake) {
-            roster.terminate(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), now);
+            roster.terminate(UUID.randomUUID(), Selection.of("Ada"), now);
             enlist("Ada");
         }
         roster = WorkerRoster.merge(larger, roster);
@@ -853,7 +851,7 @@ class WorkerRosterTests {
     }
 
     private void steer(Control steering) {
-        roster.commands().control(UUID.randomUUID(), WorkerSelection.matching(""), steering, now);
+        roster.commands().control(UUID.randomUUID(), Selection.ALL, steering, now);
     }
 
     private void crashTwice() {

@@ -220,12 +220,12 @@ class CommitLoopTests {
 
     @Test
     void lateRosterDoesNotHoldUpTheCheckForLostRows() {
-        cluster.delayAnswersTo(RosterQuery.SelectWorkers.class);
+        cluster.delayAnswersTo(RosterQuery.FindHits.class);
         enlist("Ada");
 
         review();
 
-        assertThat(cluster.received).hasAtLeastOneElementOfType(RosterQuery.SelectWorkers.class);
+        assertThat(cluster.received).hasAtLeastOneElementOfType(RosterQuery.FindHits.class);
         assertThat(cluster.millis).isLessThan(2_500);
         assertThat(rows.workers).containsOnlyKeys("Ada");
     }

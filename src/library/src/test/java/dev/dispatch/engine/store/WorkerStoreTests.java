@@ -21,10 +21,13 @@ import dev.dispatch.engine.instances.Instance;
 import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.instances.PermitSource;
 import dev.dispatch.engine.metrics.Meters;
+import dev.dispatch.engine.model.Selections;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.query.NameFilter;
+import dev.dispatch.engine.model.query.Paging;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.roster.Sender;
-import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Mark;
@@ -35,7 +38,6 @@ import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
-import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.dialect.Dialects;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
@@ -290,7 +292,7 @@ class WorkerStoreTests {
     }
 
     private void terminate(RosterId id, String search) {
-        roster(id).terminate(UUID.randomUUID(), WorkerSelection.matching(search), System.currentTimeMillis());
+        roster(id).terminate(UUID.randomUUID(), Selections.containing(search), System.currentTimeMillis());
     }
 
     private int living() {
@@ -467,7 +469,7 @@ class WorkerStoreTests {
         review();
         enlist(FIRST, "w", 1);
         IntStream.range(0, 3).forEach(check -> review());
-        roster(FIRST).commands().erase(UUID.randomUUID(), new WorkerId(FIRST, "w0"), List.of(), LONG_AGO);
+        roster(FIRST).commands().erase(UUID.randomUUID(), Selections.erasing(FIRST.kind(), "w0"), LONG_AGO);
         review();
         commits.set(0);
 
@@ -483,7 +485,7 @@ class WorkerStoreTests {
         enlist(FIRST, "w", 1);
         review();
 
-        roster(FIRST).commands().erase(UUID.randomUUID(), new WorkerId(FIRST, "w0"), List.of(), LONG_AGO);
+        roster(FIRST).commands().erase(UUID.randomUUID(), Selections.erasing(FIRST.kind(), "w0"), LONG_AGO);
         enlist(FIRST, "w", 1);
         review();
 
@@ -498,7 +500,7 @@ class WorkerStoreTests {
                 INSERT INTO dispatch_keys (digest, kind, name, idempotency_key, expires_at)
                 SELECT n, iif(n % 2, 'b', 'a'), iif(n % 5, 'Bob', 'Ada'), n, n / 7 FROM numbers""");
 
-        store.reader().erasedRows().deleteKeys(new WorkerId(FIRST, "Ada"));
+        store.reader().erasedRows().deleteKeys(FIRST.kind(), NameFilter.of(List.of("Ada")), Set.of());
 
         assertThat(sql.queryForList(
                         "SELECT kind || name || count(*) FROM dispatch_keys GROUP BY kind, name", String.class))
@@ -512,7 +514,7 @@ class WorkerStoreTests {
         cluster.keySet().forEach(id -> enlist(id, "w", 1));
         enlist(FIRST, "ended", 1);
         review();
-        roster(FIRST).terminate(UUID.randomUUID(), WorkerSelection.matching("ended"), LONG_AGO);
+        roster(FIRST).terminate(UUID.randomUUID(), Selections.containing("ended"), LONG_AGO);
         review();
         commits.set(0);
         IntStream.range(0, 3).forEach(check -> review());
@@ -531,7 +533,10 @@ class WorkerStoreTests {
                 WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < 60000)
                 INSERT INTO dispatch_workers (kind, roster, name, state, enlisted_at, turn, took_millis, version, paused, failures, ended_at)
                 SELECT iif(n % 2, 'a', 'b'), 0, 'w' || n, '1', 0, 0, 0, 0, 0, 0, n FROM numbers""");
-        assertThat(store.reader().listEnded("a", "", 0, 0, 1).matching()).isEqualTo(10_000);
+        assertThat(store.reader()
+                        .listEnded("a", Selection.ALL, 0, new Paging(0, 1))
+                        .total())
+                .isEqualTo(10_000);
         Set<RosterId> own = Set.of(new RosterId("a", 0), new RosterId("b", 0));
         long now = System.currentTimeMillis();
 

@@ -3,8 +3,9 @@ package dev.dispatch.engine.turn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.CommandHandler;
+import dev.dispatch.engine.model.Selections;
 import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.turn.limits.CallBudget;
 import dev.dispatch.worker.Schedule;
 import java.time.Instant;
@@ -104,7 +105,7 @@ class BacklogTests {
         assertThat(turns.delay().orElseThrow().reason()).contains("dispatch.workers.notes.limit");
 
         for (WorkerRoster roster : List.of(loop.roster, other)) {
-            roster.terminate(UUID.randomUUID(), WorkerSelection.matching(""), loop.now);
+            roster.terminate(UUID.randomUUID(), Selection.ALL, loop.now);
         }
         threads.remove().run();
         loop.pass(3_000);
@@ -123,7 +124,7 @@ class BacklogTests {
     }
 
     private void control(CommandHandler.Control action) {
-        loop.roster.commands().control(UUID.randomUUID(), WorkerSelection.matching("Bob"), action, loop.now);
+        loop.roster.commands().control(UUID.randomUUID(), Selections.containing("Bob"), action, loop.now);
     }
 
     @ParameterizedTest

@@ -65,7 +65,7 @@ class FailedCallsTests {
     void callThatFailsDuringAnErasureLeavesNoText() {
         call("Bob", new IllegalArgumentException("No price for Bob"));
         loop.onMessage = turn -> {
-            turns.forgetFailedCalls("Ada");
+            turns.forgetFailedCalls("Ada"::equals);
             throw new IllegalStateException("No price for Ada");
         };
 

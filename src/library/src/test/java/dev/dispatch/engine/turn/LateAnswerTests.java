@@ -3,7 +3,7 @@ package dev.dispatch.engine.turn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.CommandHandler;
-import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.Selections;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.worker.Schedule;
 import java.util.ArrayList;
@@ -65,7 +65,7 @@ class LateAnswerTests {
     void turnOfALateAnswerDoesNotBeginAfterAPause() {
         loop.roster
                 .commands()
-                .control(UUID.randomUUID(), WorkerSelection.matching("Ada"), CommandHandler.Control.PAUSE, loop.now);
+                .control(UUID.randomUUID(), Selections.containing("Ada"), CommandHandler.Control.PAUSE, loop.now);
         loop.settle();
 
         deliver(0, 1, 2);

@@ -8,7 +8,7 @@ import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.instances.Permit;
-import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.Selections;
 import dev.dispatch.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.worker.MessageRejectedException;
 import dev.dispatch.worker.Schedule;
@@ -59,7 +59,7 @@ class MessageExchangeTests {
             loop.send("a");
             loop.pass(5);
         }
-        loop.roster.terminate(UUID.randomUUID(), WorkerSelection.matching("Ada"), loop.now);
+        loop.roster.terminate(UUID.randomUUID(), Selections.containing("Ada"), loop.now);
         loop.pass(1_000);
 
         assertThat(loop.deadLetters()).hasSize(50);

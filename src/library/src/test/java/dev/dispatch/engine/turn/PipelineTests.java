@@ -3,12 +3,13 @@ package dev.dispatch.engine.turn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.CommandHandler;
+import dev.dispatch.engine.model.Selections;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.Sender;
-import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
@@ -91,7 +92,7 @@ class PipelineTests {
     }
 
     private void control(CommandHandler.Control action) {
-        loop.roster.commands().control(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), action, loop.now);
+        loop.roster.commands().control(UUID.randomUUID(), Selection.of("Ada"), action, loop.now);
     }
 
     @Test
@@ -313,7 +314,7 @@ class PipelineTests {
     @Test
     void noMessageBeginsAfterTheWorkerIsTerminated() {
         send("abc");
-        during('b', turn -> loop.roster.terminate(UUID.randomUUID(), WorkerSelection.matching("Ada"), loop.now));
+        during('b', turn -> loop.roster.terminate(UUID.randomUUID(), Selections.containing("Ada"), loop.now));
 
         assertThat(startAndDrain()).isEqualTo("ab");
         assertThat(loop.deadLetters()).hasSize(3);

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 
 import dev.dispatch.engine.model.CommandHandler;
+import dev.dispatch.engine.model.Selections;
 import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.worker.Schedule;
@@ -118,7 +118,7 @@ class PromptTurnsTests {
             loop.pass(310);
             loop.roster
                     .commands()
-                    .control(UUID.randomUUID(), WorkerSelection.matching("Ada"), CommandHandler.Control.RUN, loop.now);
+                    .control(UUID.randomUUID(), Selections.containing("Ada"), CommandHandler.Control.RUN, loop.now);
             loop.settle();
             assertThat(jobs).hasSize(turns);
         }

@@ -28,9 +28,9 @@ import dev.dispatch.engine.instances.Gate;
 import dev.dispatch.engine.instances.Instance;
 import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.model.CommandHandler;
+import dev.dispatch.engine.model.Selections;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.roster.Sender;
-import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Request.Option;
@@ -490,9 +490,8 @@ class TurnLoopTests {
                 .when(rosters)
                 .exchange(eq(7), any(), any());
 
-        roster.commands()
-                .control(UUID.randomUUID(), WorkerSelection.matching("Site 0"), CommandHandler.Control.PAUSE, 1);
-        roster.terminate(UUID.randomUUID(), WorkerSelection.matching("Site 1"), 1);
+        roster.commands().control(UUID.randomUUID(), Selections.containing("Site 0"), CommandHandler.Control.PAUSE, 1);
+        roster.terminate(UUID.randomUUID(), Selections.containing("Site 1"), 1);
         if (!stays) {
             when(rosters.own()).thenReturn(fateOfRoster.equals("moves away") ? Set.of() : Set.of(7));
             loop.noticeChange();

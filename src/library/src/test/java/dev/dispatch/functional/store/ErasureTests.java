@@ -217,7 +217,7 @@ class ErasureTests {
             store.execute("ALTER TABLE audit ADD FOREIGN KEY (%1$s) REFERENCES %2$s (%1$s)".formatted(key, table));
             assertThatThrownBy(() -> customers.erase(ADA))
                     .isInstanceOf(WorkersUnavailableException.class)
-                    .hasMessageContaining("erase it again");
+                    .hasMessageContaining("erase again");
             assertThat(tablesWithMarker(store)).contains(table);
             store.execute("DROP TABLE audit");
         }

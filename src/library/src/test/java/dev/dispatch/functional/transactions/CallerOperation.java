@@ -74,6 +74,7 @@ record CallerOperation(String name, Column column, String before, String after, 
                     direct("terminate", PLAIN, "old", "ended", Workers::terminate),
                     direct("terminateAll", PLAIN, "old", "ended", (notes, name) -> notes.terminateAll(only(name))),
                     direct("erase", PLAIN, "old", "absent", Workers::erase),
+                    direct("eraseAll", PLAIN, "old", "absent", (notes, name) -> notes.eraseAll(only(name))),
                     direct(
                             "call without a key",
                             CALL,

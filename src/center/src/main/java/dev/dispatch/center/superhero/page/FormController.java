@@ -10,8 +10,8 @@ import dev.dispatch.center.settings.CountFormat;
 import dev.dispatch.center.superhero.registry.Batches;
 import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.center.superhero.registry.NameTakenException;
-import dev.dispatch.center.superhero.registry.Selection;
 import dev.dispatch.center.superhero.registry.Termination;
+import dev.dispatch.center.superhero.registry.Termination.Choice;
 import dev.dispatch.center.superhero.registry.Terminations;
 import dev.dispatch.center.web.Cookies;
 import dev.dispatch.center.web.FlashMessage;
@@ -209,7 +209,7 @@ record FormController(
         }
     }
 
-    private FlashMessage plan(Selection selection) {
+    private FlashMessage plan(Choice selection) {
         String single = selection.names().size() == 1 ? selection.names().get(0) : null;
         Optional<Termination> planned = audit.change(
                 Action.TERMINATION_PLANNED,
@@ -223,12 +223,12 @@ record FormController(
                         : new FlashMessage(FormResult.NO_SUCH_HERO, single));
     }
 
-    private static Selection selection(MultiValueMap<String, String> form) {
+    private static Choice selection(MultiValueMap<String, String> form) {
         if ("true".equals(form.getFirst("all"))) {
             String search = form.getOrDefault("search", List.of("")).get(0);
-            return Selection.matching(HeroView.search(search));
+            return Choice.matching(HeroView.search(search));
         }
         List<String> hero = form.getOrDefault("hero", List.of());
-        return Selection.named(hero.isEmpty() ? form.getOrDefault("name", List.of()) : hero);
+        return Choice.named(hero.isEmpty() ? form.getOrDefault("name", List.of()) : hero);
     }
 }

@@ -44,7 +44,8 @@ record HeroDetails(
     static HeroDetails of(String name, Sections from) {
         Status<Superhero> hero = from.registry().find(name).orElse(null);
         if (hero != null) {
-            Termination ending = Termination.of(hero, from.terminations().planned());
+            Termination ending =
+                    Termination.among(from.terminations().planned()).apply(hero);
             return new HeroDetails(
                     name, hero.state(), hero, null, PastTurn.last(hero.state(), from.rules(), TURNS), ending);
         }

@@ -21,7 +21,7 @@ record HeroTable(HeroView view, WorkerPage<Superhero> page, List<Row> rows) {
 
     static HeroTable of(HeroView view, Sections from) {
         WorkerPage<Superhero> page = from.registry().page(view.heroes(), view.page(), view.size());
-        List<Termination> planned = from.terminations().planned();
+        var plans = Termination.among(from.terminations().planned());
         return new HeroTable(
                 view,
                 page,
@@ -32,7 +32,7 @@ record HeroTable(HeroView view, WorkerPage<Superhero> page, List<Row> rows) {
                                 hero.instance(),
                                 hero.nextTurn(),
                                 origin(hero, from),
-                                Termination.of(hero, planned)))
+                                plans.apply(hero)))
                         .toList());
     }
 

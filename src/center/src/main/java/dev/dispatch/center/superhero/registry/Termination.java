@@ -3,9 +3,14 @@ package dev.dispatch.center.superhero.registry;
 import dev.dispatch.center.settings.CountFormat;
 import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.worker.Status;
+import dev.dispatch.worker.WorkerQuery;
+import dev.dispatch.worker.Workers;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 
@@ -18,7 +23,7 @@ import org.springframework.util.StringUtils;
  */
 public record Termination(
         UUID id,
-        Selection selection,
+        Choice selection,
         int count,
         Instant enlistedBefore,
         Instant dueAt,
@@ -26,6 +31,33 @@ public record Termination(
         @Nullable Requester requester) {
     /** The audit trail names the heroes of a plan until their names have this many characters. */
     private static final int MAX_NAMES_LENGTH = 1_000;
+
+    /**
+     * The heroes that a user has chosen, in the form in which a query can be stored.
+     *
+     * @param search part of the names; empty for all heroes, and null if the {@code names} count
+     */
+    public record Choice(List<String> names, @Nullable String search) {
+        public static Choice named(List<String> names) {
+            return new Choice(names.stream().map(Workers::normalize).distinct().toList(), null);
+        }
+
+        public static Choice matching(String search) {
+            return new Choice(List.of(), search);
+        }
+
+        WorkerQuery query() {
+            WorkerQuery all = WorkerQuery.all();
+            return search == null ? all.nameIn(names) : search.isEmpty() ? all : all.nameContains(search);
+        }
+
+        /** Whether both may include the same hero; assumed of two searches. */
+        boolean mayOverlap(Choice other) {
+            return search == null
+                    ? names.stream().anyMatch(other.query().namePredicate())
+                    : other.search != null || other.mayOverlap(this);
+        }
+    }
 
     /** A user, and the address of that user's request. */
     public record Requester(String user, String address) {}
@@ -40,13 +72,21 @@ public record Termination(
         UNDONE
     }
 
-    /** The first of some terminations that includes a hero; null if none does. */
-    public static @Nullable Termination of(Status<Superhero> hero, List<Termination> plans) {
-        return plans.stream().filter(plan -> plan.includes(hero)).findFirst().orElse(null);
+    /** Returns a function that finds the first of some terminations that includes a hero, or else null. */
+    public static Function<Status<Superhero>, @Nullable Termination> among(List<Termination> plans) {
+        List<Predicate<String>> names =
+                plans.stream().map(plan -> plan.heroes().namePredicate()).toList();
+        return hero -> IntStream.range(0, plans.size())
+                .filter(index -> names.get(index).test(hero.name()))
+                .mapToObj(plans::get)
+                .filter(plan -> hero.state().career().enlistedAt() < plan.enlistedBefore.toEpochMilli())
+                .findFirst()
+                .orElse(null);
     }
 
-    boolean includes(Status<Superhero> hero) {
-        return selection.includes(hero.name()) && hero.state().career().enlistedAt() < enlistedBefore.toEpochMilli();
+    /** A hero that has taken a name since the plan is not among them. */
+    WorkerQuery heroes() {
+        return selection.query().enlistedBefore(enlistedBefore);
     }
 
     /** The name of its only hero, or the number of its heroes. */

@@ -1,13 +1,12 @@
 package dev.dispatch.center.superhero.registry;
 
-import dev.dispatch.center.superhero.HeroEvent;
 import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.worker.Kind;
 import dev.dispatch.worker.Schedule;
+import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.WorkerInstances;
-import dev.dispatch.worker.WorkerQuery;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import java.util.List;
@@ -57,23 +56,13 @@ record TerminationWorker(
 
     /** Returns how many heroes have ended. */
     private int terminate(Termination plan) {
-        String search = plan.selection().search();
-        if (search != null) {
-            return registry.terminateAll(WorkerQuery.all().nameContains(search).enlistedBefore(plan.enlistedBefore()));
-        }
         List<String> names = plan.selection().names();
-        boolean isFew = names.size() <= MAX_SINGLE_EVENTS;
-        int terminated = 0;
-        for (String name : names) {
-            // A hero that has taken the name since the plan lives on
-            if (heroes.find(name).filter(plan::includes).isPresent()
-                    && (isFew ? registry.terminate(name) : heroes.terminate(name))) {
-                terminated++;
-            }
+        if (names.isEmpty() || names.size() > MAX_SINGLE_EVENTS) {
+            return registry.terminateAll(plan.heroes());
         }
-        if (!isFew && terminated > 0) {
-            events.publishEvent(new HeroEvent.BatchTerminated(terminated, instances.ownName()));
-        }
-        return terminated;
+        List<Status<Superhero>> few =
+                heroes.page(plan.heroes(), 0, MAX_SINGLE_EVENTS).content();
+        return (int)
+                few.stream().filter(hero -> registry.terminate(hero.name())).count();
     }
 }

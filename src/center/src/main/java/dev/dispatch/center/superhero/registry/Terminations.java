@@ -3,6 +3,7 @@ package dev.dispatch.center.superhero.registry;
 import dev.dispatch.center.cluster.BackgroundQuery;
 import dev.dispatch.center.cluster.TaskFailures;
 import dev.dispatch.center.superhero.Superhero;
+import dev.dispatch.center.superhero.registry.Termination.Choice;
 import dev.dispatch.center.superhero.registry.Termination.Step;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.WorkerQuery;
@@ -61,25 +62,25 @@ public class Terminations {
      * @return empty if no heroes are selected
      * @throws IllegalArgumentException if more than {@link #MAX_NAMES} names are selected
      */
-    public Optional<Termination> plan(Selection chosen, Termination.@Nullable Requester requester) {
+    public Optional<Termination> plan(Choice chosen, Termination.@Nullable Requester requester) {
         if (chosen.names().size() > MAX_NAMES) {
             throw new IllegalArgumentException("At most %d can be chosen by name, not %d"
                     .formatted(MAX_NAMES, chosen.names().size()));
         }
         Instant until = clock.instant().plusMillis(1);
-        List<String> living = chosen.names().stream()
-                .filter(name -> heroes.find(name).isPresent())
-                .toList();
-        String search = chosen.search();
-        long count = search == null
-                ? living.size()
-                : heroes.count(WorkerQuery.all().nameContains(search).enlistedBefore(until));
+        WorkerQuery query = chosen.query().enlistedBefore(until);
+        List<String> living = chosen.search() == null
+                ? heroes.page(query, 0, MAX_NAMES).content().stream()
+                        .map(Status::name)
+                        .toList()
+                : List.of();
+        long count = chosen.search() == null ? living.size() : heroes.count(query);
         if (count == 0) {
             return Optional.empty();
         }
         Termination plan = new Termination(
                 UUID.randomUUID(),
-                new Selection(living, search),
+                new Choice(living, chosen.search()),
                 Math.toIntExact(count),
                 until,
                 clock.instant().plus(GRACE),

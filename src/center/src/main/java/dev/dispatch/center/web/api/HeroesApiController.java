@@ -27,10 +27,12 @@ import jakarta.validation.constraints.Max;
 import jakarta.validation.constraints.Min;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
+import org.springframework.util.StringUtils;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -50,6 +52,8 @@ import org.springframework.web.server.ResponseStatusException;
 record HeroesApiController(HeroRegistry registry, Batches batches, Centers centers, RequestAuditor audit) {
     private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
     private static final int MAX_KEY = 128;
+    private static final String PART = "Part of the name, case-insensitive. A space at its start or end counts";
+    private static final String PREFIX = "Start of the name, in exactly this case";
     /** The description of a name is stricter than the check: it allows no joiners. */
     private static final String NAME = "^[^\\p{C}\\p{Z}]([^\\p{C}\\p{Zl}\\p{Zp}]*[^\\p{C}\\p{Z}])?$";
 
@@ -100,8 +104,9 @@ record HeroesApiController(HeroRegistry registry, Batches batches, Centers cente
     @Parameter(
             in = QUERY,
             name = "search",
-            description = "Part of the name, case-insensitive",
+            description = PART,
             schema = @Schema(type = "string", maxLength = HeroRegistry.MAX_NAME))
+    @Parameter(in = QUERY, name = "prefix", description = PREFIX, schema = @Schema(type = "string"))
     @Parameter(
             in = QUERY,
             name = "sort",
@@ -120,7 +125,8 @@ record HeroesApiController(HeroRegistry registry, Batches batches, Centers cente
     @GetMapping
     HeroPageResource list(@Parameter(hidden = true) @RequestParam Map<String, String> parameters) {
         HeroView view = BadRequest.ifInvalid(() -> HeroView.of(parameters));
-        WorkerPage<Superhero> page = registry.page(view.heroes(), view.page(), view.size());
+        WorkerQuery found = matching(parameters.get("prefix"), parameters.get("search"));
+        WorkerPage<Superhero> page = registry.page(view.sort(found), view.page(), view.size());
         return new HeroPageResource(
                 page.content().stream().map(this::resource).toList(),
                 new HeroPageResource.Page(page.size(), page.number(), page.totalElements(), page.totalPages()));
@@ -145,31 +151,38 @@ record HeroesApiController(HeroRegistry registry, Batches batches, Centers cente
 
     @Operation(
             summary = "Terminate all superheroes whose names contain a search term",
-            description = "This cannot be undone. Set either search, or all=true to terminate all superheroes.")
+            description = "This cannot be undone. Set search or prefix, or else all=true to terminate all superheroes.")
     @Parameter(
             in = QUERY,
             name = "search",
-            description = "Part of the name, case-insensitive",
+            description = PART,
             example = "<part of a name>", // Swagger UI fills it in, so it must match no hero
             schema = @Schema(type = "string", minLength = 1, maxLength = HeroRegistry.MAX_NAME, pattern = "\\S"))
+    @Parameter(in = QUERY, name = "prefix", description = PREFIX, schema = @Schema(type = "string", pattern = "\\S"))
     @Parameter(
             in = QUERY,
             name = "all",
-            description = "Instead of search",
+            description = "Instead of search and prefix",
             schema = @Schema(type = "string", allowableValues = "true"))
     @DeleteMapping
     Terminated terminateAll(
-            @Parameter(hidden = true) @RequestParam(defaultValue = "") String search,
+            @Parameter(hidden = true) @RequestParam(required = false) @Nullable String search,
+            @Parameter(hidden = true) @RequestParam(required = false) @Nullable String prefix,
             @Parameter(hidden = true) @RequestParam(defaultValue = "false") boolean all) {
-        String part = BadRequest.ifInvalid(() -> HeroView.search(search));
-        if (part.isEmpty() != all) {
-            throw new ResponseStatusException(HttpStatus.BAD_REQUEST, "Set either search=… or all=true");
+        if (Stream.of(search, prefix).noneMatch(StringUtils::hasText) != all) {
+            throw new ResponseStatusException(
+                    HttpStatus.BAD_REQUEST,
+                    "Set either search=… or all=true; prefix=… can narrow or replace the search");
         }
-        String which = all ? "" : " that match " + part;
+        WorkerQuery query = all ? WorkerQuery.all() : matching(prefix, search);
+        String which = all
+                ? ""
+                : (prefix == null ? "" : " that begin with " + prefix)
+                        + (search == null ? "" : " that match " + search);
         int terminated = audit.change(
                 Action.TERMINATED,
                 "all superheroes" + which,
-                () -> registry.terminateAll(WorkerQuery.all().nameContains(part)),
+                () -> BadRequest.ifInvalid(() -> registry.terminateAll(query)),
                 count -> CountFormat.superheroes(count) + which);
         return new Terminated(terminated);
     }
@@ -191,6 +204,15 @@ record HeroesApiController(HeroRegistry registry, Batches batches, Centers cente
     @ResponseStatus(HttpStatus.NO_CONTENT)
     void terminateByParameter(@RequestParam String name) {
         terminate(name);
+    }
+
+    /** Takes the texts as they are. A trimmed "Robin 7 " would also terminate Robin 70. */
+    private static WorkerQuery matching(@Nullable String prefix, @Nullable String search) {
+        return BadRequest.ifInvalid(() -> {
+            WorkerQuery query =
+                    prefix == null ? WorkerQuery.all() : WorkerQuery.all().nameStartsWith(prefix);
+            return search == null ? query : query.nameContains(HeroView.requireShort(search));
+        });
     }
 
     private HeroResource resource(Status<Superhero> hero) {

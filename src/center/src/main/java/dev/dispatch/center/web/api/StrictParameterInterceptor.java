@@ -51,7 +51,7 @@ class StrictParameterInterceptor implements HandlerInterceptor {
         boolean all = parameter.getParameterType() == Map.class; // as in GET /api/heroes
 
         return all
-                ? Stream.of("page", "search", "size", "sort")
+                ? Stream.of("page", "prefix", "search", "size", "sort")
                 : Stream.of(parameter.getParameter().getName());
     }
 }

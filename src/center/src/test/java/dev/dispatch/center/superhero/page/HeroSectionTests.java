@@ -6,7 +6,7 @@ import dev.dispatch.center.superhero.Career;
 import dev.dispatch.center.superhero.PastTurn;
 import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.center.superhero.registry.HeroRegistry;
-import dev.dispatch.center.superhero.registry.Selection;
+import dev.dispatch.center.superhero.registry.Termination.Choice;
 import dev.dispatch.center.superhero.registry.Terminations;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.testing.Slow;
@@ -41,7 +41,7 @@ record HeroSectionTests(TemplateRenderer templates, HeroRegistry registry, Termi
     @Test
     void plannedTerminationOffersUndo() {
         Status<Superhero> hero = registry.enlist("Isaac");
-        var plan = terminations.plan(Selection.named(List.of("Isaac")), null).orElseThrow();
+        var plan = terminations.plan(Choice.named(List.of("Isaac")), null).orElseThrow();
 
         terminations.undo(plan.id());
         String section = render(new HeroDetails("Isaac", hero.state(), hero, null, List.of(), plan));

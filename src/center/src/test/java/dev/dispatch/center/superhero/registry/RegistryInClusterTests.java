@@ -8,6 +8,7 @@ import dev.dispatch.center.cluster.TestCenter;
 import dev.dispatch.center.cluster.TestCluster;
 import dev.dispatch.center.feed.FeedEvent;
 import dev.dispatch.center.superhero.Superhero;
+import dev.dispatch.center.superhero.registry.Termination.Choice;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.WorkersUnavailableException;
@@ -100,8 +101,6 @@ class RegistryInClusterTests {
     }
 
     private Termination plan(List<String> names) {
-        return gotham.bean(Terminations.class)
-                .plan(Selection.named(names), null)
-                .orElseThrow();
+        return gotham.bean(Terminations.class).plan(Choice.named(names), null).orElseThrow();
     }
 }

@@ -8,6 +8,7 @@ import static org.mockito.Mockito.when;
 import dev.dispatch.center.superhero.HeroEvent;
 import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.center.superhero.TurnRules;
+import dev.dispatch.center.superhero.registry.Termination.Choice;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.TestWorkers;
 import dev.dispatch.worker.WorkerInstances;
@@ -81,13 +82,13 @@ class TerminationsTests {
     @Test
     void namesakeThatEnlistsAfterThePlanIsSpared() {
         plan("Batman");
-        assertThat(terminations.plan(Selection.matching("bat"), null)).isPresent();
+        assertThat(terminations.plan(Choice.matching("bat"), null)).isPresent();
         heroes.pass(Duration.ofSeconds(1));
 
         registry.terminate("Batman");
         Status<Superhero> namesake = registry.enlist("Batman");
 
-        assertThat(Termination.of(namesake, terminations.planned())).isNull();
+        assertThat(Termination.among(terminations.planned()).apply(namesake)).isNull();
         heroes.pass(Terminations.GRACE);
         assertThat(living()).containsExactly("Batman", "Robin");
     }
@@ -104,7 +105,7 @@ class TerminationsTests {
 
     @Test
     void searchIgnoresCaseAndMarksTheHeroesThatItEnds() {
-        Termination plan = terminations.plan(Selection.matching("bAt"), null).orElseThrow();
+        Termination plan = terminations.plan(Choice.matching("bAt"), null).orElseThrow();
 
         assertThat(plan.count()).isEqualTo(4);
         assertThat(heroes.stream().filter(hero -> !plan.includes(hero)).map(Status::name))
@@ -118,7 +119,7 @@ class TerminationsTests {
     void undoTellsWhetherAnotherPlanMayStillEndItsHeroes() {
         Termination batman = plan("Batman");
         Termination robin = plan("Robin");
-        assertThat(terminations.plan(Selection.matching("bat"), null)).isPresent();
+        assertThat(terminations.plan(Choice.matching("bat"), null)).isPresent();
 
         terminations.undo(batman.id());
         terminations.undo(robin.id());
@@ -132,16 +133,16 @@ class TerminationsTests {
         List<String> tooMany =
                 IntStream.range(0, 501).mapToObj(i -> "Hero " + i).toList();
 
-        assertThat(terminations.plan(Selection.matching("joker"), null)).isEmpty();
-        assertThat(terminations.plan(Selection.named(List.of("Joker")), null)).isEmpty();
+        assertThat(terminations.plan(Choice.matching("joker"), null)).isEmpty();
+        assertThat(terminations.plan(Choice.named(List.of("Joker")), null)).isEmpty();
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> terminations.plan(Selection.named(tooMany), null))
+                .isThrownBy(() -> terminations.plan(Choice.named(tooMany), null))
                 .withMessageContaining("500");
         assertThat(terminations.planned()).isEmpty();
     }
 
     private Termination plan(String... names) {
-        return terminations.plan(Selection.named(List.of(names)), null).orElseThrow();
+        return terminations.plan(Choice.named(List.of(names)), null).orElseThrow();
     }
 
     private List<String> living() {

@@ -7,7 +7,7 @@ import dev.dispatch.engine.call.watch.Watches.Watch;
 import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.RosterQuery.FindWorkers;
 import dev.dispatch.engine.member.transport.BatchScope;
-import dev.dispatch.engine.model.roster.Slice;
+import dev.dispatch.engine.model.query.Search.Result;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.worker.Workers;
@@ -126,7 +126,7 @@ public final class WatchPoller {
     }
 
     /** Returns whether a listener gets a value. */
-    private boolean offer(List<String> page, Slice found, Map<String, List<Watch>> round) {
+    private boolean offer(List<String> page, Result found, Map<String, List<Watch>> round) {
         Map<String, WorkerSnapshot> living = new HashMap<>();
         found.workers().forEach(worker -> living.put(worker.name(), worker));
         boolean isTaken = false;

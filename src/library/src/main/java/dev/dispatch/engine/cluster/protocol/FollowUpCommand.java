@@ -6,13 +6,13 @@ import dev.dispatch.engine.model.RosterMail;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.query.NameFilter;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.storeless.FollowUps;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.OutboxRow.Operation;
-import dev.dispatch.engine.model.value.WorkerId;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -130,7 +130,7 @@ public interface FollowUpCommand extends RosterCommand<Integer> {
 
         private boolean tryOn(WorkerRoster roster, FollowUp followUp) {
             OutboxRow row = followUp.row();
-            WorkerSelection target = WorkerSelection.named(List.of(row.name()));
+            Selection target = Selection.of(row.name());
             switch (row.operation()) {
                 case SEND -> {
                     return roster.mail()
@@ -174,11 +174,11 @@ public interface FollowUpCommand extends RosterCommand<Integer> {
         }
     }
 
-    /** Asks a source for its follow-ups for a worker that is being erased. Answers the command that removes them. */
-    record FindFor(WorkerId target) implements RosterQuery<Confirm> {
+    /** Asks a source for the names and ids of its follow-ups for workers that are being erased. */
+    record FindFor(String kind, NameFilter names) implements RosterQuery<Forget> {
         @Override
-        public Confirm run(WorkerRoster roster) {
-            return new Confirm(roster.mail().followUps().idsFor(target));
+        public Forget run(WorkerRoster roster) {
+            return Forget.of(roster.mail().followUps().allFor(kind, names.matcher()));
         }
     }
 

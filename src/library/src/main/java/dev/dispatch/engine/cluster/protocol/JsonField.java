@@ -1,8 +1,7 @@
 package dev.dispatch.engine.cluster.protocol;
 
-import dev.dispatch.engine.model.roster.FieldValue;
-import dev.dispatch.engine.model.roster.StateField;
-import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.query.FieldValue;
+import dev.dispatch.engine.model.query.StateField;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -55,12 +54,8 @@ public record JsonField(List<Names> path, Type type, List<Names> constants, Fiel
         DURATION
     }
 
-    @Override
-    public FieldValue valueIn(Record entry) {
-        return valueIn(((WorkerEntry) entry).state());
-    }
-
     /** Stops at the field, so a field near the start of a large state is cheap. */
+    @Override
     public FieldValue valueIn(byte[] state) {
         try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), state)) {
             json.nextToken();

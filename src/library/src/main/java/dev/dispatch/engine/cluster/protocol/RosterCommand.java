@@ -2,7 +2,7 @@ package dev.dispatch.engine.cluster.protocol;
 
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.query.Selection;
 import java.util.Map.Entry;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -75,7 +75,7 @@ public interface RosterCommand<R> extends EntryProcessor<Integer, WorkerRoster, 
     }
 
     /** Terminates the selected workers of a roster, and answers how many there were. */
-    record Terminate(UUID command, WorkerSelection selection, long now) implements RosterCommand<Integer> {
+    record Terminate(UUID command, Selection selection, long now) implements RosterCommand<Integer> {
         @Override
         public Terminate at(long ownerTime) {
             return new Terminate(command, selection, ownerTime);
@@ -88,7 +88,7 @@ public interface RosterCommand<R> extends EntryProcessor<Integer, WorkerRoster, 
 
         @Override
         public Predicate<String> affectedNames() {
-            return selection.selectsName();
+            return selection.names().matcher();
         }
     }
 

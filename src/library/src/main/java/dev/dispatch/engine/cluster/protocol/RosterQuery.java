@@ -2,30 +2,30 @@ package dev.dispatch.engine.cluster.protocol;
 
 import com.hazelcast.core.ReadOnly;
 import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.roster.Slice;
+import dev.dispatch.engine.model.query.Search;
+import dev.dispatch.engine.model.query.Search.Result;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.WorkerLookupResult;
-import dev.dispatch.engine.model.roster.WorkerSearch;
-import dev.dispatch.engine.model.roster.WorkerSelection;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 
 /** A command that changes nothing, so that only the owner of a roster executes it. */
 public interface RosterQuery<R> extends RosterCommand<R>, ReadOnly {
-    /** Asks for the first workers of a query. */
-    record SelectWorkers(WorkerSearch query, int limit) implements RosterQuery<Slice> {
-        @Override
-        public Slice run(WorkerRoster roster) {
-            return roster.select(query, limit);
-        }
+    /** Whether it may read all workers of a roster. A copy of such a query would only make it later. */
+    default boolean isScan() {
+        return false;
     }
 
-    /** Asks for about every {@code step}-th worker of a query. */
-    record SampleWorkers(WorkerSearch query, int step) implements RosterQuery<Slice> {
+    record FindHits(Search search) implements RosterQuery<Result> {
         @Override
-        public Slice run(WorkerRoster roster) {
-            return roster.sample(query, step);
+        public Result run(WorkerRoster roster) {
+            return roster.search(search);
+        }
+
+        @Override
+        public boolean isScan() {
+            return !search.selection().names().isListed();
         }
     }
 
@@ -37,39 +37,38 @@ public interface RosterQuery<R> extends RosterCommand<R>, ReadOnly {
         }
     }
 
-    /** Asks for the names of all living workers. */
-    record ListNames() implements RosterQuery<Names> {
+    /** Asks for names, such as for a change. */
+    record FindNames(Selection selection, Which which) implements RosterQuery<Names> {
+        public enum Which {
+            LIVING,
+            KEPT,
+            NAMESAKES
+        }
+
         @Override
         public Names run(WorkerRoster roster) {
-            return new Names(roster.names());
+            return new Names(
+                    switch (which) {
+                        case LIVING -> roster.names(selection);
+                        case KEPT -> roster.keptNames(selection);
+                        case NAMESAKES -> roster.namesakes(selection);
+                    });
+        }
+
+        @Override
+        public boolean isScan() {
+            return !selection.names().isListed();
         }
     }
 
     record Names(List<String> names) {}
 
-    /** Asks for the names of the selected workers. */
-    record FindSelectedNames(WorkerSelection selection) implements RosterQuery<Names> {
-        @Override
-        public Names run(WorkerRoster roster) {
-            return new Names(roster.selectedNames(selection));
-        }
-    }
-
     /** Asks for the living workers among some names. */
-    record FindWorkers(List<String> names) implements RosterQuery<Slice> {
+    record FindWorkers(List<String> names) implements RosterQuery<Result> {
         @Override
-        public Slice run(WorkerRoster roster) {
-            List<WorkerSnapshot> found =
-                    names.stream().map(roster::find).filter(Objects::nonNull).toList();
-            return new Slice(found.size(), 0, found);
-        }
-    }
-
-    /** Counts the selected workers of a roster. */
-    record CountSelection(WorkerSelection selection) implements RosterQuery<WorkerSelection.Count> {
-        @Override
-        public WorkerSelection.Count run(WorkerRoster roster) {
-            return roster.count(selection);
+        public Result run(WorkerRoster roster) {
+            return Result.of(
+                    names.stream().map(roster::find).filter(Objects::nonNull).toList());
         }
     }
 

@@ -7,16 +7,16 @@ import dev.dispatch.engine.member.MemberConfig;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.history.RosterOverview;
+import dev.dispatch.engine.model.query.NameFilter;
+import dev.dispatch.engine.model.query.Search.Result;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.ProcessedCommands;
-import dev.dispatch.engine.model.roster.Slice;
-import dev.dispatch.engine.model.roster.WorkerSelection;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.roster.WorkerLookupResult;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
-import dev.dispatch.engine.model.value.WorkerId;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map.Entry;
@@ -91,11 +91,7 @@ public interface WorkerCommand {
         public Integer run(WorkerRoster roster) {
             int enlisted = roster.commands().enlist(command, workers, now);
             workers.forEach(worker -> roster.commands()
-                    .control(
-                            ProcessedCommands.NO_ID,
-                            WorkerSelection.named(List.of(worker.name())),
-                            CommandHandler.Control.PAUSE,
-                            now));
+                    .control(ProcessedCommands.NO_ID, Selection.of(worker.name()), CommandHandler.Control.PAUSE, now));
             return enlisted;
         }
 
@@ -191,17 +187,26 @@ public interface WorkerCommand {
         }
     }
 
-    /** Finds the workers that ended last and whose names contain the search text. */
-    record FindRecentlyEnded(String search) implements RosterQuery<Slice> {
+    /** Finds the selected ones among the workers that ended last. */
+    record FindRecentlyEnded(Selection selection) implements RosterQuery<Result> {
         @Override
-        public Slice run(WorkerRoster roster) {
-            List<WorkerSnapshot> ends = roster.recentlyEnded(search);
-            return new Slice(ends.size(), 0, ends);
+        public Result run(WorkerRoster roster) {
+            return Result.of(roster.recentlyEnded().stream()
+                    .filter(selection.endedMatcher())
+                    .toList());
+        }
+    }
+
+    /** Finds the latest end of a name that the roster still has. */
+    record FindLastEnd(String name) implements RosterQuery<WorkerLookupResult> {
+        @Override
+        public WorkerLookupResult run(WorkerRoster roster) {
+            return new WorkerLookupResult(roster.lastEnd(name));
         }
     }
 
     /** Runs, pauses or resumes the selected workers of a roster, and answers how many there were. */
-    record ControlWorkers(UUID command, WorkerSelection selection, CommandHandler.Control steering, long now)
+    record ControlWorkers(UUID command, Selection selection, CommandHandler.Control steering, long now)
             implements RosterCommand<Integer> {
         @Override
         public ControlWorkers at(long ownerTime) {
@@ -215,26 +220,25 @@ public interface WorkerCommand {
 
         @Override
         public Predicate<String> affectedNames() {
-            return selection.selectsName();
+            return selection.names().matcher();
         }
     }
 
-    /** Erases a worker; see {@link CommandHandler#erase}. */
-    record EraseWorker(UUID command, WorkerId worker, List<UUID> followUps, long now)
-            implements RosterCommand<Integer> {
+    /** Erases workers; see {@link CommandHandler#erase}. */
+    record EraseWorkers(UUID command, CommandHandler.Erase erase, long now) implements RosterCommand<Integer> {
         @Override
-        public EraseWorker at(long ownerTime) {
-            return new EraseWorker(command, worker, followUps, ownerTime);
+        public EraseWorkers at(long ownerTime) {
+            return new EraseWorkers(command, erase, ownerTime);
         }
 
         @Override
         public Integer run(WorkerRoster roster) {
-            return roster.commands().erase(command, worker, followUps, now);
+            return roster.commands().erase(command, erase, now);
         }
 
         @Override
         public Predicate<String> affectedNames() {
-            return worker.name()::equals;
+            return NameFilter.of(erase.names()).matcher();
         }
 
         @Override

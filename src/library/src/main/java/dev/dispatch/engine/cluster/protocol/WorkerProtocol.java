@@ -19,17 +19,19 @@ import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.memory.UnsavedMail;
-import dev.dispatch.engine.model.roster.FieldValue;
+import dev.dispatch.engine.model.query.FieldValue;
+import dev.dispatch.engine.model.query.Hit;
+import dev.dispatch.engine.model.query.NameFilter;
+import dev.dispatch.engine.model.query.Order;
+import dev.dispatch.engine.model.query.Search;
+import dev.dispatch.engine.model.query.SearchText;
+import dev.dispatch.engine.model.query.Selection;
+import dev.dispatch.engine.model.query.StateField;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.roster.RosterSnapshot;
 import dev.dispatch.engine.model.roster.Sender;
-import dev.dispatch.engine.model.roster.Slice;
-import dev.dispatch.engine.model.roster.StateField;
 import dev.dispatch.engine.model.roster.WorkerLookupResult;
-import dev.dispatch.engine.model.roster.WorkerOrder;
-import dev.dispatch.engine.model.roster.WorkerSearch;
-import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Acknowledgment;
 import dev.dispatch.engine.model.value.Exchange;
@@ -64,19 +66,21 @@ public final class WorkerProtocol {
                 recordType("dispatch.tombstone-columns", RosterSnapshot.TombstoneColumns.class),
                 recordType("dispatch.sender", Sender.class),
                 recordType("dispatch.worker", WorkerSnapshot.class),
-                recordType("dispatch.order", WorkerOrder.class),
+                recordType("dispatch.order", Order.class),
                 recordType("dispatch.terminate", RosterCommand.Terminate.class),
                 recordType("dispatch.load-roster", RosterCommand.LoadRoster.class),
                 recordType("dispatch.merge-roster", RosterCommand.MergeRoster.class),
-                recordType("dispatch.worker-selection", WorkerSelection.class),
-                recordType("dispatch.count-selection", RosterQuery.CountSelection.class),
-                recordType("dispatch.selection-count", WorkerSelection.Count.class),
+                recordType("dispatch.selection", Selection.class),
+                recordType("dispatch.name-filter", NameFilter.class),
+                recordType("dispatch.search-text", SearchText.class),
                 recordType("dispatch.find-worker", RosterQuery.FindWorker.class),
                 recordType("dispatch.worker-lookup", WorkerLookupResult.class),
-                recordType("dispatch.worker-query", WorkerSearch.class),
-                recordType("dispatch.select-workers", RosterQuery.SelectWorkers.class),
-                recordType("dispatch.sample-workers", RosterQuery.SampleWorkers.class),
-                recordType("dispatch.roster-slice", Slice.class),
+                recordType("dispatch.search", Search.class),
+                recordType("dispatch.find-hits", RosterQuery.FindHits.class),
+                recordType("dispatch.find-names", RosterQuery.FindNames.class),
+                recordType("dispatch.find-last-end", WorkerCommand.FindLastEnd.class),
+                recordType("dispatch.hit", Hit.class),
+                recordType("dispatch.search-result", Search.Result.class),
                 recordType("dispatch.sweep", RosterQuery.Sweep.class),
                 recordType("dispatch.sweep-report", RosterQuery.SweepReport.class),
                 exchange,
@@ -127,9 +131,10 @@ public final class WorkerProtocol {
                 recordType("dispatch.confirm-follow-ups", FollowUpCommand.Confirm.class),
                 recordType("dispatch.forget-follow-ups", FollowUpCommand.Forget.class),
                 recordType("dispatch.find-follow-ups-for", FollowUpCommand.FindFor.class),
-                recordType("dispatch.worker-id", WorkerId.class),
-                recordType("dispatch.erase-worker", WorkerCommand.EraseWorker.class),
+                recordType("dispatch.erase-workers", WorkerCommand.EraseWorkers.class),
+                recordType("dispatch.erase", CommandHandler.Erase.class),
                 recordType("dispatch.erasure", Erasure.class),
+                recordType("dispatch.worker-id", WorkerId.class),
                 recordType("dispatch.timed", WorkerCommand.Timed.class),
                 recordType("dispatch.awaited", WorkerCommand.Awaited.class),
                 recordType("dispatch.if-compared", WorkerCommand.IfCompared.class),
@@ -166,12 +171,10 @@ public final class WorkerProtocol {
                         History.of(0, 0, History.Outcome.COMPLETED, "", null, null),
                         in -> Objects.requireNonNull(History.read(in.readString("lines"))),
                         (out, history) -> out.writeString("lines", History.write(history))),
-                recordType("dispatch.filter", WorkerSearch.Filter.class),
                 recordType("dispatch.json-field", JsonField.class),
                 recordType("dispatch.field-names", JsonField.Names.class),
                 recordType("dispatch.field-value", FieldValue.class),
                 recordType("dispatch.field-match", StateField.Match.class),
-                recordType("dispatch.find-selected-names", RosterQuery.FindSelectedNames.class),
                 recordType("dispatch.find-overview", WorkerCommand.FindOverview.class),
                 recordType("dispatch.roster-overview", RosterOverview.class),
                 recordType("dispatch.failure-group", FailureGroup.class),
@@ -198,7 +201,6 @@ public final class WorkerProtocol {
                         new FindHeapShortage(),
                         in -> new FindHeapShortage(),
                         (out, query) -> {}),
-                recordType("dispatch.list-names", RosterQuery.ListNames.class),
                 recordType("dispatch.names", RosterQuery.Names.class),
                 recordType("dispatch.find-workers", RosterQuery.FindWorkers.class),
                 recordType("dispatch.worker-count", RosterCount.class),

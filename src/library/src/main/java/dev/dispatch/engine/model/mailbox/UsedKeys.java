@@ -3,6 +3,7 @@ package dev.dispatch.engine.model.mailbox;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The idempotency keys of a roster without a store. Not thread-safe. */
@@ -28,8 +29,8 @@ public final class UsedKeys {
         bytes -= removed == null ? 0 : removed.heapBytes();
     }
 
-    public void removeAll(String name) {
-        all().stream().filter(used -> used.name().equals(name)).forEach(used -> remove(name, used.key()));
+    public void removeAll(Set<String> names) {
+        all().stream().filter(used -> names.contains(used.name())).forEach(used -> remove(used.name(), used.key()));
     }
 
     public void expire(long now) {

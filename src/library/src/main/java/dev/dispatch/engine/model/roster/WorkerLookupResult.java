@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The answer of a loaded roster to a lookup by name.
  *
- * @param worker the living worker; null if there is none
+ * @param worker null if there is none
  */
 public record WorkerLookupResult(@Nullable WorkerSnapshot worker) {
     public static final WorkerLookupResult UNKNOWN = new WorkerLookupResult(null);

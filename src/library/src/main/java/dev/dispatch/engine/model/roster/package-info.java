@@ -1,4 +1,4 @@
-/** The plain values that rosters take and give: names, snapshots, searches and selections. */
+/** The plain values that rosters take and give: names, ids and snapshots. */
 @NullMarked
 package dev.dispatch.engine.model.roster;
 

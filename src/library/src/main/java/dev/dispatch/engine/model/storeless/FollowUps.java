@@ -5,7 +5,6 @@ import dev.dispatch.engine.model.mailbox.UsedKeys;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.WorkerId;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -96,10 +96,9 @@ public final class FollowUps {
                 .map(queue -> queue.stream().limit(limit).toList());
     }
 
-    /** The ids of the follow-ups that wait for a worker. */
-    public List<UUID> idsFor(WorkerId target) {
-        Deque<FollowUp> queue = byTarget.get(new Target(target.roster().kind(), target.name()));
-        return queue == null ? List.of() : queue.stream().map(FollowUp::id).toList();
+    /** The follow-ups that wait for some workers of a kind. */
+    public List<FollowUp> allFor(String kind, Predicate<String> names) {
+        return all().filter(each -> each.isFor(kind, names)).toList();
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.dispatch.engine.model.value;
 import dev.dispatch.engine.model.mailbox.MailChange;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /**
  * A change that a turn has made by {@code afterTurn}. With a store, the save of that turn writes it to the outbox.
@@ -15,5 +16,9 @@ public record FollowUp(UUID id, String name, OutboxRow row) implements MailChang
     @Override
     public Object identity() {
         return List.of(id, name);
+    }
+
+    public boolean isFor(String kind, Predicate<String> names) {
+        return row.roster().kind().equals(kind) && names.test(row.name());
     }
 }

@@ -4,12 +4,10 @@ import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.roster.SortKeys;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.zip.CRC32C;
@@ -86,16 +84,6 @@ public record WorkerEntry(
             .thenComparingInt(WorkerEntry::tookMillis)
             .thenComparing(entry -> String.valueOf(entry.failure))
             .thenComparing(WorkerEntry::history, WorkerEntry::compareAsText);
-
-    public static final SortKeys<WorkerEntry> SORT_KEYS = new SortKeys<>(
-            WorkerEntry.class,
-            Map.of(
-                    "failures",
-                    WorkerEntry::failedAttempts,
-                    "health",
-                    entry -> -entry.failedAttempts(), // failing ones first, and names from A to Z
-                    "paused",
-                    entry -> entry.paused ? 1 : 0));
 
     /**
      * The failed attempts of a turn.

@@ -10,8 +10,8 @@ import dev.dispatch.engine.model.RosterMail;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
@@ -127,12 +127,8 @@ public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, 
             case ENLIST -> enlist(roster, row);
             case RUN, PAUSE, RESUME ->
                 roster.commands()
-                        .control(
-                                NO_ID,
-                                WorkerSelection.named(List.of(name)),
-                                CommandHandler.Control.valueOf(row.operation()),
-                                now);
-            case TERMINATE -> roster.terminate(NO_ID, WorkerSelection.named(List.of(name)), now);
+                        .control(NO_ID, Selection.of(name), CommandHandler.Control.valueOf(row.operation()), now);
+            case TERMINATE -> roster.terminate(NO_ID, Selection.of(name), now);
         }
         return true;
     }

@@ -1,21 +1,30 @@
 package dev.dispatch.engine.store.tables;
 
+import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.store.outbox.table.OutboxTable;
 import dev.dispatch.worker.WorkersUnavailableException;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import org.springframework.jdbc.core.RowMapper;
 
 /**
- * Deletes those rows of an erased worker that would take too long for a save. It works in pages, so that no statement
- * times out or holds its locks for long. Each method throws a {@link WorkersUnavailableException} if the store fails.
- * Thread-safe.
+ * Finds and deletes those rows of erased workers that would take too long for a save. It works in pages, so that no
+ * statement times out or holds its locks for long. Each method throws a {@link WorkersUnavailableException} if the
+ * store fails. Thread-safe.
  */
 public final class ErasedRows {
     private static final int DELETED_ROWS = 1_000;
     private static final int SCANNED_KEYS = 50_000;
+
+    private record Key(String digest, String name) {}
 
     private final Database database;
     private final LookupThread thread;
@@ -25,19 +34,29 @@ public final class ErasedRows {
         this.thread = thread;
     }
 
+    /** The selected names that have waiting changes. */
+    public Set<String> findInOutbox(String kind, NameFilter names) {
+        List<Object> values = new ArrayList<>(List.of(kind));
+        String select =
+                "SELECT DISTINCT name FROM dispatch_outbox WHERE kind = ?" + SqlPrefilter.ofNames(names, values);
+        return query(select, (row, index) -> row.getString(1), values).stream()
+                .filter(names.matcher())
+                .collect(Collectors.toSet());
+    }
+
     /**
-     * Deletes the waiting changes of a worker, until less than a page is left for the save. The newest go first, so
+     * Deletes the waiting changes of some workers, until less than a page is left for the save. The newest go first, so
      * that no change overtakes an earlier one if the erasure fails.
      */
-    public void trimOutbox(WorkerId worker) {
-        boolean hasMore = true;
+    public void trimOutbox(String kind, List<String> names) {
+        boolean hasMore = !names.isEmpty();
         while (hasMore) {
-            hasMore = StoreReader.lookUp(thread, () -> deleteFullPage(worker));
+            hasMore = StoreReader.lookUp(thread, () -> deleteFullPage(kind, names));
         }
     }
 
-    private boolean deleteFullPage(WorkerId worker) {
-        Map<OutboxReceipt, String> rows = new OutboxTable(database).newestRows(worker, DELETED_ROWS);
+    private boolean deleteFullPage(String kind, List<String> names) {
+        Map<OutboxReceipt, String> rows = new OutboxTable(database).newestRows(kind, names, DELETED_ROWS);
         return rows.size() == DELETED_ROWS
                 && database.save(pipeline -> {
                     OutboxTable.delete(database.dialect(), pipeline, rows);
@@ -47,39 +66,49 @@ public final class ErasedRows {
     }
 
     /**
-     * Deletes the idempotency keys of a worker. An index on names would slow down each message. So this scans the keys
-     * of all workers by their expiry, which is about the order in which they were written.
+     * Deletes the idempotency keys of the selected names, and returns the names that had some. An index on names would
+     * slow down each message. So this scans the keys of all workers by their expiry, which is about the order in which
+     * they were written.
      */
-    public void deleteKeys(WorkerId worker) {
-        for (long from = Long.MIN_VALUE; from != Long.MAX_VALUE; ) {
-            long after = from;
-            from = StoreReader.lookUp(thread, () -> deleteKeysAfter(worker, after));
+    public Set<String> deleteKeys(String kind, NameFilter names, Set<String> spared) {
+        Predicate<String> isErased = names.matcher().and(Predicate.not(spared::contains));
+        Set<String> erased = new HashSet<>();
+        String selectEnd = "SELECT expires_at FROM dispatch_keys WHERE expires_at > ? ORDER BY expires_at"
+                + database.dialect().limit(1, SCANNED_KEYS);
+        for (long after = Long.MIN_VALUE; after != Long.MAX_VALUE; ) {
+            long until = query(selectEnd, (row, index) -> row.getLong(1), List.of(after)).stream()
+                    .findAny()
+                    .orElse(Long.MAX_VALUE);
+            List<Object> values = new ArrayList<>(List.of(after, until, kind));
+            String select =
+                    "SELECT digest, name FROM dispatch_keys WHERE expires_at > ? AND expires_at <= ? AND kind = ?"
+                            + SqlPrefilter.ofNames(names, values);
+            List<Key> keys = query(select, (row, index) -> new Key(row.getString(1), row.getString(2)), values).stream()
+                    .filter(key -> isErased.test(key.name()))
+                    .toList();
+            keys.stream().gather(Gatherers.windowFixed(DELETED_ROWS)).forEach(page -> delete(kind, page));
+            keys.forEach(key -> erased.add(key.name()));
+            after = until;
         }
         StoreReader.lookUp(thread, () -> {
             new EmbeddedDatabaseCommits(database).sync();
             return true;
         });
+        return erased;
     }
 
-    /** Returns the expiry up to which the worker has no keys left. */
-    private long deleteKeysAfter(WorkerId worker, long after) {
-        String kind = worker.roster().kind();
-        String selectEnd = "SELECT expires_at FROM dispatch_keys WHERE expires_at > ? ORDER BY expires_at"
-                + database.dialect().limit(1, SCANNED_KEYS);
-        String select =
-                "SELECT digest FROM dispatch_keys WHERE expires_at > ? AND expires_at <= ? AND kind = ? AND name = ?"
-                        + database.dialect().limit(DELETED_ROWS);
-        long until =
-                database.queryByIndex(jdbc -> jdbc.query(selectEnd, (row, index) -> row.getLong(1), after)).stream()
-                        .findAny()
-                        .orElse(Long.MAX_VALUE);
-        List<Object[]> keys = database.queryByIndex(jdbc -> jdbc.query(
-                select, (row, index) -> new Object[] {row.getString(1), kind}, after, until, kind, worker.name()));
-        if (!keys.isEmpty()) {
-            // By the primary key, because MySQL would lock each row that a deletion scans
-            var _ = database.write(
-                    jdbc -> jdbc.batchUpdate("DELETE FROM dispatch_keys WHERE digest = ? AND kind = ?", keys));
-        }
-        return keys.size() < DELETED_ROWS ? until : after;
+    /** By the primary key, because MySQL would lock each row that a deletion scans. */
+    private void delete(String kind, List<Key> keys) {
+        List<Object[]> rows =
+                keys.stream().map(key -> new Object[] {key.digest(), kind}).toList();
+        StoreReader.lookUp(
+                thread,
+                () -> database.write(
+                        jdbc -> jdbc.batchUpdate("DELETE FROM dispatch_keys WHERE digest = ? AND kind = ?", rows)));
+    }
+
+    private <T> List<T> query(String select, RowMapper<T> mapper, List<Object> values) {
+        return StoreReader.lookUp(
+                thread, () -> database.queryByIndex(jdbc -> jdbc.query(select, mapper, values.toArray())));
     }
 }

@@ -3,6 +3,7 @@ package dev.dispatch.engine.store.tables;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
+import dev.dispatch.engine.model.query.SearchText;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.StoreException;
@@ -12,13 +13,16 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /**
@@ -27,6 +31,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
  * <p>Messages have a table of their own, because the cost of a message must not grow with the length of its mailbox.
  */
 final class MessageTable {
+    private static final int SEARCHED_BODIES = 100;
 
     private static final String COLUMNS =
             "id, kind, roster, arrival, name, status, message_type, body, idempotency_key, sent_at, trace, due_at, failures, failing_since, failure";
@@ -117,36 +122,36 @@ final class MessageTable {
                 roster.key()));
     }
 
-    /** By roster, the ids of the dead letters whose JSON contains a text in any case. */
-    static Map<Integer, Set<UUID>> searchDeadLetters(Database database, String kind, String text) {
-        List<Object> values = new ArrayList<>(List.of(kind, LOST_BODY));
-        String select =
-                "SELECT roster, id FROM dispatch_messages WHERE kind = ? AND status IN ('DEAD', 'UNCHECKED') AND body <> ? AND "
-                        + WorkerQueries.contains("body", text, values);
-        return database.query(jdbc -> {
-            Map<Integer, Set<UUID>> ids = new HashMap<>();
-            JdbcClient.create(jdbc).sql(select).params(values).query(row -> {
-                ids.computeIfAbsent(row.getInt("roster"), any -> new HashSet<>())
-                        .add(readId(row));
-            });
-            return ids;
+    /** By roster, the ids of the dead letters whose JSON contains a text. */
+    static Map<Integer, Set<UUID>> searchDeadLetters(JdbcTemplate jdbc, String kind, SearchText text) {
+        List<Object> values = new ArrayList<>(List.of(kind));
+        String select = "SELECT roster, id FROM dispatch_messages WHERE kind = ? AND status IN ('DEAD', 'UNCHECKED')"
+                + SqlPrefilter.ofText("body", text, values);
+        Map<UUID, Integer> rosters = new HashMap<>();
+        JdbcClient.create(jdbc).sql(select).params(values).query(row -> {
+            rosters.put(readId(row), row.getInt("roster"));
         });
+        Predicate<byte[]> matches = text.jsonMatcher();
+        return rosters.keySet().stream()
+                .gather(Gatherers.windowFixed(SEARCHED_BODIES))
+                .flatMap(ids -> findBodies(jdbc, ids).entrySet().stream())
+                .filter(body -> matches.test(body.getValue()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.groupingBy(id -> Objects.requireNonNull(rosters.get(id)), Collectors.toSet()));
     }
 
     /** The bodies of those messages that the table has. */
-    static Map<UUID, byte[]> findBodies(Database database, List<UUID> ids) {
-        return database.query(jdbc -> {
-            Map<UUID, byte[]> bodies = new HashMap<>();
-            JdbcClient.create(jdbc)
-                    .sql("SELECT id, body FROM dispatch_messages WHERE id IN (:ids)")
-                    .param("ids", ids.stream().map(UUID::toString).toList())
-                    .query(row -> {
-                        String body = row.getString("body");
-                        if (!body.equals(LOST_BODY)) {
-                            bodies.put(readId(row), body.getBytes(StandardCharsets.UTF_8));
-                        }
-                    });
-            return bodies;
-        });
+    static Map<UUID, byte[]> findBodies(JdbcTemplate jdbc, List<UUID> ids) {
+        Map<UUID, byte[]> bodies = new HashMap<>();
+        JdbcClient.create(jdbc)
+                .sql("SELECT id, body FROM dispatch_messages WHERE id IN (:ids)")
+                .param("ids", ids.stream().map(UUID::toString).toList())
+                .query(row -> {
+                    String body = row.getString("body");
+                    if (!body.equals(LOST_BODY)) {
+                        bodies.put(readId(row), body.getBytes(StandardCharsets.UTF_8));
+                    }
+                });
+        return bodies;
     }
 }

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.store.tables;
 
 import dev.dispatch.engine.model.mailbox.Erasure;
+import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.RejectedWorker;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,11 +72,12 @@ final class SaveTransaction {
     void addRows(RosterId roster, RosterCheckpoint checkpoint) {
         changes.addAll(RowChange.of(database, roster, checkpoint, now));
         checkpoint.receipts().forEach(receipt -> receipts.put(receipt, roster.kind()));
-        for (Erasure erasure : checkpoint.mail().erasures()) {
-            // By their ids, because a deletion by name would wait for the rows of open transactions in MySQL
-            receipts.putAll(
-                    new OutboxTable(database).newestRows(new WorkerId(roster, erasure.name()), Integer.MAX_VALUE));
-        }
+        // By their ids, because a deletion by name would wait for the rows of open transactions in MySQL
+        checkpoint.mail().erasures().stream()
+                .map(Erasure::name)
+                .gather(Gatherers.windowFixed(NameFilter.SHORT_LIST))
+                .forEach(names ->
+                        receipts.putAll(new OutboxTable(database).newestRows(roster.kind(), names, Integer.MAX_VALUE)));
     }
 
     Outcome run() {

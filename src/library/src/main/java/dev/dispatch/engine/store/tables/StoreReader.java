@@ -1,9 +1,11 @@
 package dev.dispatch.engine.store.tables;
 
 import dev.dispatch.engine.model.mailbox.StoredOutbox;
+import dev.dispatch.engine.model.query.Paging;
+import dev.dispatch.engine.model.query.Paging.Page;
+import dev.dispatch.engine.model.query.SearchText;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.Slice;
-import dev.dispatch.engine.model.roster.WorkerName;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.StoreException;
@@ -11,7 +13,9 @@ import dev.dispatch.engine.store.outbox.table.DeadRowScanner;
 import dev.dispatch.engine.store.outbox.table.OutboxLookups;
 import dev.dispatch.engine.store.outbox.table.OutboxTable;
 import dev.dispatch.engine.store.outbox.table.OutboxTable.Backlog;
+import dev.dispatch.engine.store.tables.WorkerQueries.End;
 import dev.dispatch.worker.WorkersUnavailableException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,12 +23,15 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Looks up what only the store knows: ended workers, the bodies of dead letters, and the backlog of the outbox.
  * Thread-safe.
  */
 public final class StoreReader {
+
+    private static final int MAX_LISTED = 10_000;
 
     private final Database database;
     private final WorkerQueries queries;
@@ -52,24 +59,40 @@ public final class StoreReader {
     public Optional<WorkerSnapshot> findEnded(String kind, int roster, String name, long since) {
         Supplier<Optional<WorkerSnapshot>> query =
                 () -> new WorkerQueries(pooled).find(new RosterId(kind, roster), name);
-        return matchesNoName(name)
+        // A database may refuse NUL as a parameter
+        return name.contains("\0")
                 ? Optional.empty()
                 : lookUp(endLookups, () -> pooled.retryOnce(query))
                         .filter(worker -> !worker.isAlive() && worker.endedAt() >= since);
     }
 
     /**
-     * A page of the workers that have ended at or after {@code since}, latest first. Only the first 10,000 matches are
-     * counted and listed.
-     *
-     * @param search part of the name, case-insensitive; empty for all
-     * @param page from 0
-     * @throws WorkersUnavailableException if the database fails, or does not answer within 10 s
+     * A page of the selected workers that have ended at or after {@code since}, latest first. Only the first 10,000 are
+     * counted and listed. Fails as {@link #findEnded} does.
      */
-    public Slice listEnded(String kind, String search, long since, int page, int size) {
-        return matchesNoName(search)
-                ? new Slice(0, 0, List.of())
-                : lookUp(lookups, () -> queries.listEnded(kind, search, since, page, size));
+    public Page listEnded(String kind, Selection selection, long since, Paging paging) {
+        List<End> ends = ends(kind, selection, since, MAX_LISTED);
+        return new Page(lookUp(lookups, () -> queries.read(kind, paging.cut(ends))), ends.size());
+    }
+
+    /** The names of the selected ended workers, however old. Fails as {@link #findEnded} does. */
+    public Set<String> findEndedNames(String kind, Selection selection) {
+        return ends(kind, selection, 0, Integer.MAX_VALUE).stream()
+                .map(End::name)
+                .collect(Collectors.toSet());
+    }
+
+    /** Each step is a lookup of its own, so that a long scan neither times out nor holds up the other lookups. */
+    private List<End> ends(String kind, Selection selection, long since, int limit) {
+        List<End> ends = new ArrayList<>();
+        End last = selection.includesEnded() ? new End(Long.MAX_VALUE, RosterPages.BEFORE_TEXTS) : null;
+        while (last != null && ends.size() < limit) {
+            End before = last;
+            WorkerQueries.Step step = lookUp(lookups, () -> queries.findEnds(kind, selection, since, before));
+            ends.addAll(step.matches());
+            last = step.last();
+        }
+        return ends.subList(0, Math.min(limit, ends.size()));
     }
 
     /** What waits in the outbox, for all kinds. Fails as {@link #findEnded} does. */
@@ -79,16 +102,14 @@ public final class StoreReader {
 
     /** The bodies of those messages that the store has. Fails as {@link #findEnded} does. */
     public Map<UUID, byte[]> findBodies(List<UUID> messages) {
-        return messages.isEmpty() ? Map.of() : lookUp(lookups, () -> MessageTable.findBodies(database, messages));
+        return messages.isEmpty()
+                ? Map.of()
+                : lookUp(lookups, () -> database.query(jdbc -> MessageTable.findBodies(jdbc, messages)));
     }
 
-    /**
-     * By roster, the ids of the dead letters whose JSON contains a text in any case. Fails as {@link #findEnded} does.
-     */
-    public Map<Integer, Set<UUID>> searchDeadLetters(String kind, String text) {
-        return text.contains("\0")
-                ? Map.of()
-                : lookUp(lookups, () -> MessageTable.searchDeadLetters(database, kind, text));
+    /** By roster, the ids of the dead letters whose JSON contains a text. Fails as {@link #findEnded} does. */
+    public Map<Integer, Set<UUID>> searchDeadLetters(String kind, SearchText text) {
+        return lookUp(lookups, () -> database.query(jdbc -> MessageTable.searchDeadLetters(jdbc, kind, text)));
     }
 
     /**
@@ -112,11 +133,6 @@ public final class StoreReader {
     /** The address of the store's connections. Fails as {@link #findEnded} does. */
     RouterCheck.Address address() {
         return lookUp(lookups, () -> database.query(RouterCheck.Address::of));
-    }
-
-    /** Whether no valid name can contain this text. A database may refuse such a text as a parameter. */
-    private static boolean matchesNoName(String text) {
-        return text.codePointCount(0, text.length()) > WorkerName.MAX_LENGTH || text.contains("\0");
     }
 
     static <T> T lookUp(LookupThread thread, Callable<T> query) {

@@ -2,25 +2,32 @@ package dev.dispatch.engine.store.tables;
 
 import static dev.dispatch.engine.store.tables.WorkerColumn.UPSERT;
 
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.Slice;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.Dialect;
+import dev.dispatch.engine.sql.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.function.Predicate;
+import java.util.stream.Gatherers;
+import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /** The read-only queries of {@code dispatch_workers}. Each can throw a {@link StoreException}. */
 public final class WorkerQueries {
     private static final int SAMPLE_SIZE = 20;
-    private static final int MAX_COUNTED = 10_000;
+    private static final int SCANNED_NAMES = 10_000;
+    private static final int SCANNED_STATES = 1_000;
+    private static final int READ_ROWS = 100;
 
-    private record End(long at, String name) {}
+    record End(long at, String name) {}
+
+    /** {@code last} is where the scan goes on; null at its end. */
+    record Step(List<End> matches, @Nullable End last) {}
 
     private final Database database;
 
@@ -66,46 +73,36 @@ public final class WorkerQueries {
                 kind));
     }
 
-    /** Reads the page for {@link StoreReader#listEnded}, which explains the parameters. */
-    Slice listEnded(String kind, String search, long since, int page, int size) {
-        List<Object> values = new ArrayList<>(List.of(kind, since));
-        String names = "SELECT ended_at, name FROM dispatch_workers WHERE kind = ? AND ended_at >= ?"
-                + (search.isEmpty() ? "" : " AND " + contains("name", search, values))
+    /** One step of a scan of the selected workers that have ended at or after {@code since}, the latest first. */
+    Step findEnds(String kind, Selection selection, long since, End before) {
+        int rows = selection.readsStates() ? SCANNED_STATES : SCANNED_NAMES;
+        List<Object> values = new ArrayList<>(List.of(kind, since, before.at(), before.at(), before.name()));
+        String select = "SELECT ended_at, name FROM dispatch_workers WHERE kind = ? AND ended_at >= ? AND ended_at <= ?"
+                + " AND (ended_at < ? OR name < ?)"
+                + SqlPrefilter.ofNames(selection.names(), values)
                 + latestEndFirst(database.dialect())
-                + database.dialect().limit(MAX_COUNTED);
+                + database.dialect().limit(rows);
+        Predicate<String> hasName = selection.names().matcher();
+        Predicate<WorkerSnapshot> isSelected = selection.endedMatcher();
         return database.query(jdbc -> {
-            // The count and the page share one search, which may read the whole index
-            List<End> ends =
-                    jdbc.query(names, (row, index) -> new End(row.getLong(1), row.getString(2)), values.toArray());
-            List<End> shown = ends.stream().skip((long) page * size).limit(size).toList();
-            return new Slice(ends.size(), 0, shown.isEmpty() ? List.of() : read(jdbc, kind, shown));
+            List<End> scanned =
+                    jdbc.query(select, (row, index) -> new End(row.getLong(1), row.getString(2)), values.toArray());
+            // The index is enough, unless the state counts, or the worker may have enlisted too late
+            List<End> matches = scanned.stream()
+                    .filter(end -> hasName.test(end.name()))
+                    .gather(Gatherers.windowFixed(READ_ROWS))
+                    .flatMap(ends -> selection.readsStates() || ends.getFirst().at() > selection.enlistedUntil()
+                            ? read(jdbc, kind, ends).stream()
+                                    .filter(isSelected)
+                                    .map(each -> new End(each.endedAt(), each.name()))
+                            : ends.stream())
+                    .toList();
+            return new Step(matches, scanned.size() < rows ? null : scanned.getLast());
         });
     }
 
-    /** Returns a condition, and adds its parameters. Here, {@code LOWER} of PostgreSQL and SQLite knows only ASCII. */
-    static String contains(String column, String search, List<Object> values) {
-        String text = column;
-        // In a Turkish locale, LOWER of H2 does not turn "I" into "i"
-        int[] letters = search.codePoints()
-                .flatMap(letter -> IntStream.of(letter, Character.toUpperCase(letter)))
-                .filter(letter -> letter == 'I' || (letter > 0x7f && letter != fold(letter)))
-                .distinct()
-                .toArray();
-        for (int letter : letters) {
-            text = "REPLACE(" + text + ", ?, ?)";
-            values.add(Character.toString(letter));
-            values.add(Character.toString(fold(letter)));
-        }
-        String part = search.codePoints()
-                .map(WorkerQueries::fold)
-                .mapToObj(Character::toString)
-                .collect(Collectors.joining());
-        values.add("%" + part.replaceAll("[%_!]", "!$0") + "%");
-        return "LOWER(" + text + ") LIKE ? ESCAPE '!'";
-    }
-
-    private static int fold(int letter) {
-        return Character.toLowerCase(Character.toUpperCase(letter));
+    List<WorkerSnapshot> read(String kind, List<End> latestFirst) {
+        return latestFirst.isEmpty() ? List.of() : database.query(jdbc -> read(jdbc, kind, latestFirst));
     }
 
     private List<WorkerSnapshot> read(JdbcTemplate jdbc, String kind, List<End> latestFirst) {

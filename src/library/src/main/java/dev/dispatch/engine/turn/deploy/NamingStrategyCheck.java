@@ -2,8 +2,7 @@ package dev.dispatch.engine.turn.deploy;
 
 import dev.dispatch.engine.cluster.Rosters;
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
-import dev.dispatch.engine.model.roster.WorkerOrder;
-import dev.dispatch.engine.model.roster.WorkerSearch;
+import dev.dispatch.engine.model.query.Search;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.turn.WorkerKind;
@@ -48,9 +47,8 @@ public final class NamingStrategyCheck {
 
     /** One state of each roster; none if the rosters do not answer soon. */
     private static List<byte[]> sample(Rosters rosters) {
-        WorkerSearch any = new WorkerSearch("", WorkerOrder.NAME, false, null);
         return rosters
-                .submit(rosters.all(), new RosterQuery.SelectWorkers(any, 1))
+                .submit(rosters.all(), new RosterQuery.FindHits(Search.forFirstWorkers(1)))
                 .toCompletableFuture()
                 .completeOnTimeout(Map.of(), 2, TimeUnit.SECONDS)
                 .exceptionally(failure -> {
@@ -60,7 +58,7 @@ public final class NamingStrategyCheck {
                 .join()
                 .values()
                 .stream()
-                .flatMap(slice -> slice.workers().stream())
+                .flatMap(Search.Result::workers)
                 .map(worker -> WorkerEntry.of(worker).state())
                 .toList();
     }

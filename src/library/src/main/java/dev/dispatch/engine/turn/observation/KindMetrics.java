@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -211,10 +212,10 @@ public final class KindMetrics {
     }
 
     /** Drops the causes whose text comes from a worker that is being erased. Any thread may call it. */
-    public synchronized void forgetFailedCalls(String worker, long now) {
+    public synchronized void forgetFailedCalls(Predicate<String> workers, long now) {
         erasedAt = now;
         causesOfFailedCalls = causesOfFailedCalls.stream()
-                .filter(each -> !each.worker().equals(worker))
+                .filter(each -> !workers.test(each.worker()))
                 .toList();
     }
 

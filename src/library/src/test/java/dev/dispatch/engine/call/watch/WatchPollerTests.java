@@ -13,7 +13,7 @@ import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.instances.Gate;
 import dev.dispatch.engine.instances.Instance;
 import dev.dispatch.engine.instances.PermitSource;
-import dev.dispatch.engine.model.roster.Slice;
+import dev.dispatch.engine.model.query.Search;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.testing.LoggedWarnings;
@@ -79,7 +79,7 @@ class WatchPollerTests {
         unblocked.complete(true);
     }
 
-    private CompletableFuture<Slice> read(int key, RosterQuery.FindWorkers query) {
+    private CompletableFuture<Search.Result> read(int key, RosterQuery.FindWorkers query) {
         List<String> names = query.names();
         reads.add(new Read(names, System.nanoTime()));
         return owners.getOrDefault(key, CompletableFuture.completedFuture(true))
@@ -87,7 +87,7 @@ class WatchPollerTests {
                         .filter(sizes::containsKey)
                         .map(this::snapshot)
                         .toList())
-                .thenApply(found -> new Slice(found.size(), 0, found));
+                .thenApply(Search.Result::of);
     }
 
     private WorkerSnapshot snapshot(String name) {

@@ -9,6 +9,8 @@ import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
 import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.metrics.TaskFailures;
+import dev.dispatch.engine.model.query.Paging;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.sql.StoreException;
@@ -211,7 +213,10 @@ class ApplicationPoolTests {
                 .orElseThrow();
         List<Map<String, Object>> before = sql.queryForList(sessions);
 
-        assertThat(store.reader().listEnded("sites", "", 0, 0, 10).matching()).isZero();
+        assertThat(store.reader()
+                        .listEnded("sites", Selection.ALL, 0, new Paging(0, 10))
+                        .total())
+                .isZero();
 
         await().untilAsserted(
                         () -> assertThat(sql.queryForList(sessions)).hasSize(1).isSubsetOf(before));

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.model.Selections;
+import dev.dispatch.engine.model.query.Paging;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.sql.pool.ApplicationDatabase;
 import dev.dispatch.engine.sql.pool.EmbeddedDatabaseCheck;
@@ -204,7 +206,8 @@ class EmbeddedDatabaseTests {
             save(stores.opened(connect(url)), "INVOICE 1", "invoice 2");
             sql(url).update("UPDATE dispatch_workers SET ended_at = 1");
 
-            assertThat(reader.listEnded("sites", "Invoice", 0, 0, 10).matching())
+            assertThat(reader.listEnded("sites", Selections.containing("Invoice"), 0, new Paging(0, 10))
+                            .total())
                     .isEqualTo(2);
         } finally {
             Locale.setDefault(original);

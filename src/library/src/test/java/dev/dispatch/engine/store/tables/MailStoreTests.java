@@ -11,6 +11,7 @@ import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.model.query.SearchText;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.LoadCause;
 import dev.dispatch.engine.model.value.Mark;
@@ -128,12 +129,12 @@ class MailStoreTests {
         Envelope other = withJson("{\"rider\":\"Zoe\",\"share\":\"50\"}").dead("No", 6);
         save(SITES, messages(List.of(dead, other, withJson("{\"rider\":\"ZOË\"}"))), "Ada");
 
-        for (String text : List.of("\"rider\":\"zoë\"", "5%", "\\_")) {
-            assertThat(MessageTable.searchDeadLetters(table.database(), SITES.kind(), text))
+        StoreReader reader = new StoreReader(table.database(), table.database());
+        for (String text : List.of("5%\\_", "\"rider\":\"zoë\"", "5%", "\\_")) {
+            assertThat(reader.searchDeadLetters(SITES.kind(), SearchText.of(text)))
                     .isEqualTo(Map.of(SITES.key(), Set.of(dead.id())));
         }
-        assertThat(MessageTable.searchDeadLetters(table.database(), "other", "rider"))
-                .isEmpty();
+        assertThat(reader.searchDeadLetters("other", SearchText.of("rider"))).isEmpty();
     }
 
     private static Envelope withJson(String json) {
@@ -154,8 +155,8 @@ class MailStoreTests {
                         .toList()));
 
         assertThat(loadAda(SITES)).hasSize(2).allMatch(Envelope::isDead);
-        assertThat(MessageTable.findBodies(
-                        table.database(), sent.stream().map(Envelope::id).toList()))
+        assertThat(new StoreReader(table.database(), table.database())
+                        .findBodies(sent.stream().map(Envelope::id).toList()))
                 .hasSize(1)
                 .containsEntry(sent.get(0).id(), new byte[] {'1'});
     }

@@ -8,6 +8,8 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verifyNoInteractions;
 
 import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.model.query.Paging;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.fixtures.TenantRouter;
@@ -139,6 +141,9 @@ class RouterCheckTests {
 
         assertThat(store.keys().contains("sites", "Ada", "payment", 1)).isTrue();
         assertThat(store.reader().findEnded("sites", 5, "Bob", 0)).isPresent();
-        assertThat(store.reader().listEnded("sites", "", 0, 0, 10).matching()).isOne();
+        assertThat(store.reader()
+                        .listEnded("sites", Selection.ALL, 0, new Paging(0, 10))
+                        .total())
+                .isOne();
     }
 }

@@ -3,10 +3,12 @@ package dev.dispatch.engine.store.tables;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.model.Selections;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.query.Paging;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.Slice;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.roster.WorkerSnapshot.Cause;
 import dev.dispatch.engine.model.value.ManualRuns;
@@ -431,12 +433,17 @@ class WorkerTableTests {
 
         Map<RosterId, WorkerRoster> loaded = load(Set.of(upper, SITES));
 
-        assertThat(Objects.requireNonNull(loaded.get(upper)).names()).containsExactly("Bob");
-        assertThat(Objects.requireNonNull(loaded.get(SITES)).names()).containsExactly("Ada");
+        assertThat(Objects.requireNonNull(loaded.get(upper)).names(Selection.ALL))
+                .containsExactly("Bob");
+        assertThat(Objects.requireNonNull(loaded.get(SITES)).names(Selection.ALL))
+                .containsExactly("Ada");
     }
 
     private List<String> listed(String search, long since, int page, int size) {
-        return reader().listEnded("sites", search, since, page, size).workers().stream()
+        return reader()
+                .listEnded("sites", Selections.containing(search), since, new Paging(page, size))
+                .workers()
+                .stream()
                 .map(WorkerSnapshot::name)
                 .toList();
     }
@@ -454,8 +461,8 @@ class WorkerTableTests {
         assertThat(listed("", NOW - DAY, 0, 10)).containsExactly("d", "b", "a", "c");
         assertThat(listed("", NOW - DAY, 0, 2)).containsExactly("d", "b");
         assertThat(listed("", NOW - DAY, 1, 2)).containsExactly("a", "c");
-        assertThat(reader().listEnded("sites", "", NOW - DAY, Integer.MAX_VALUE, 2))
-                .isEqualTo(new Slice(4, 0, List.of()));
+        assertThat(reader().listEnded("sites", Selection.ALL, NOW - DAY, new Paging(1_000_000_000, 2)))
+                .isEqualTo(new Paging.Page(List.of(), 4));
         assertThat(reader().findEnded("sites", 5, "c", NOW - DAY)).contains(ended("c", NOW - DAY));
         assertThat(List.of("Old", "Ada", "C", "\0"))
                 .allMatch(
@@ -509,7 +516,9 @@ class WorkerTableTests {
 
         Checkpoints.save(table, Map.of(SITES, ends));
 
-        assertThat(reader().listEnded("sites", "", 0, 0, 10).workers()).isEqualTo(ends);
+        assertThat(reader().listEnded("sites", Selection.ALL, 0, new Paging(0, 10))
+                        .workers())
+                .isEqualTo(ends);
         assertThat(load(SITES).living()).containsExactly(withHistory("Living", 0, null));
     }
 

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.superhero.page.live.TestStompClient.Pushes;
 import dev.dispatch.center.superhero.registry.HeroRegistry;
-import dev.dispatch.center.superhero.registry.Selection;
+import dev.dispatch.center.superhero.registry.Termination.Choice;
 import dev.dispatch.center.superhero.registry.Terminations;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.testing.Browser;
@@ -56,9 +56,8 @@ class AccessibilityBrowserTests {
         // a held table with a planned termination and a hero that is gone
         registry.enlist("Barrier");
         browser.show("/?search=barrier").pointAt("#heroes tbody th");
-        var plan = terminations
-                .plan(Selection.named(LONG_NAMES.subList(0, 1)), null)
-                .orElseThrow();
+        var plan =
+                terminations.plan(Choice.named(LONG_NAMES.subList(0, 1)), null).orElseThrow();
         browser.awaitText("#heroes tr.ending .fate", "Terminating in");
         registry.terminate("Barrier");
         browser.awaitText("#heroes tr.gone .fate", "no longer listed");

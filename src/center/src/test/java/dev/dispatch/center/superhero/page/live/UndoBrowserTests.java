@@ -3,7 +3,7 @@ package dev.dispatch.center.superhero.page.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.center.superhero.registry.HeroRegistry;
-import dev.dispatch.center.superhero.registry.Selection;
+import dev.dispatch.center.superhero.registry.Termination.Choice;
 import dev.dispatch.center.superhero.registry.Terminations;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.testing.Browser;
@@ -127,7 +127,7 @@ record UndoBrowserTests(@LocalServerPort int port, HeroRegistry registry, Termin
 
     private UUID plan(String... names) {
         return terminations
-                .plan(Selection.named(List.of(names)), null)
+                .plan(Choice.named(List.of(names)), null)
                 .orElseThrow()
                 .id();
     }

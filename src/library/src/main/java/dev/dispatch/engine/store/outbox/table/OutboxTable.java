@@ -3,7 +3,6 @@ package dev.dispatch.engine.store.outbox.table;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.Dialect;
 import dev.dispatch.engine.sql.StatementPipeline;
@@ -22,6 +21,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.RowMapper;
+import org.springframework.jdbc.core.simple.JdbcClient;
 
 /**
  * Reads and deletes the rows of {@code dispatch_outbox}, on the connections of the store. {@code OutboxInserter} and
@@ -88,17 +88,19 @@ public final class OutboxTable {
                 (row, index) -> new Backlog(row.getString(1), row.getLong(2), row.getLong(3))));
     }
 
-    /** The newest committed rows of a worker, in the form that {@link #delete} takes. */
-    public Map<OutboxReceipt, String> newestRows(WorkerId worker, int limit) {
-        String kind = worker.roster().kind();
+    /**
+     * The committed rows of up to a thousand names, the newest of each first, in the form that {@link #delete} takes.
+     */
+    public Map<OutboxReceipt, String> newestRows(String kind, List<String> names, int limit) {
         String select =
-                "SELECT id, created_at FROM dispatch_outbox WHERE name = ? AND kind = ? ORDER BY name DESC, kind DESC, id DESC"
+                "SELECT name, id, created_at FROM dispatch_outbox WHERE name IN (:names) AND kind = :kind ORDER BY name DESC, kind DESC, id DESC"
                         + database.dialect().limit(limit);
-        RowMapper<OutboxReceipt> receipt =
-                (row, index) -> new OutboxReceipt(worker.name(), row.getLong(1), row.getLong(2));
         return database
-                .queryByIndex(
-                        jdbc -> database.dialect().committedOnly(jdbc).query(select, receipt, worker.name(), kind))
+                .queryByIndex(jdbc -> JdbcClient.create(database.dialect().committedOnly(jdbc))
+                        .sql(select)
+                        .params(Map.of("names", names, "kind", kind))
+                        .query((row, index) -> new OutboxReceipt(row.getString(1), row.getLong(2), row.getLong(3)))
+                        .list())
                 .stream()
                 .collect(Collectors.toMap(row -> row, row -> kind));
     }

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.model.roster;
+package dev.dispatch.engine.model.query;
 
 import java.math.BigDecimal;
 import java.util.Comparator;
@@ -20,7 +20,7 @@ public record FieldValue(
     public static final FieldValue COMPOSITE = new FieldValue(BigDecimal.TEN, "");
 
     private static final Comparator<FieldValue> ORDER = Comparator.comparing(
-                    FieldValue::text, Comparator.nullsFirst(WorkerOrder.BY_NAME))
+                    FieldValue::text, Comparator.nullsFirst(Order.TEXTS))
             .thenComparing(FieldValue::number, Comparator.nullsFirst(Comparator.naturalOrder()));
 
     public static FieldValue of(long number) {

@@ -1,7 +1,6 @@
-package dev.dispatch.engine.model.value;
+package dev.dispatch.engine.model.query;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
-import dev.dispatch.engine.model.roster.WorkerSelection;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -9,18 +8,17 @@ import java.util.UUID;
 /**
  * The waiting messages or the dead letters that an operator lists, retries or discards.
  *
- * @param workers only their names count, because a dead letter can outlive its worker. Only dead letters can be
- *     searched
+ * @param workers must be a list, except for dead letters
  * @param ids empty for all messages
  * @param until the latest {@linkplain #timeOf time} that is included
  */
-public record MessageSelection(boolean isDead, WorkerSelection workers, Set<UUID> ids, long until) {
+public record MessageSelection(boolean isDead, NameFilter workers, Set<UUID> ids, long until) {
 
     public static MessageSelection waiting(List<String> names) {
-        return new MessageSelection(false, WorkerSelection.named(names), Set.of(), Long.MAX_VALUE);
+        return new MessageSelection(false, NameFilter.of(names), Set.of(), Long.MAX_VALUE);
     }
 
-    public static MessageSelection deadLetters(WorkerSelection workers) {
+    public static MessageSelection deadLetters(NameFilter workers) {
         return new MessageSelection(true, workers, Set.of(), Long.MAX_VALUE);
     }
 
@@ -35,7 +33,7 @@ public record MessageSelection(boolean isDead, WorkerSelection workers, Set<UUID
     }
 
     public MessageSelection withNames(List<String> names) {
-        return new MessageSelection(isDead, WorkerSelection.named(names), ids, until);
+        return new MessageSelection(isDead, NameFilter.of(names), ids, until);
     }
 
     public MessageSelection withIds(Set<UUID> others) {

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.model.roster;
+package dev.dispatch.engine.model.query;
 
 /**
  * A field of the workers' states, by which a query filters or sorts. It travels with the query, so that a roster needs
@@ -9,11 +9,11 @@ public interface StateField {
     /** Selects the workers in whose state a field has a value. */
     record Match(StateField field, FieldValue value) {
 
-        public boolean test(Record state) {
+        public boolean test(byte[] state) {
             return field.valueIn(state).compareTo(value) == 0;
         }
     }
 
     /** Must give the same value on each replica, and must not throw. */
-    FieldValue valueIn(Record state);
+    FieldValue valueIn(byte[] state);
 }

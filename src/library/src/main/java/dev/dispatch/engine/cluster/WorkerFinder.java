@@ -1,0 +1,150 @@
+package dev.dispatch.engine.cluster;
+
+import dev.dispatch.engine.cluster.protocol.RosterQuery;
+import dev.dispatch.engine.cluster.protocol.RosterQuery.FindNames;
+import dev.dispatch.engine.model.query.Hit;
+import dev.dispatch.engine.model.query.Order;
+import dev.dispatch.engine.model.query.Paging;
+import dev.dispatch.engine.model.query.Paging.Page;
+import dev.dispatch.engine.model.query.Search;
+import dev.dispatch.engine.model.query.Search.Detail;
+import dev.dispatch.engine.model.query.Search.Result;
+import dev.dispatch.engine.model.query.Selection;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Counts, lists and pages the selected workers of a kind, through the {@link QueryGate}. Rosters answer with names and
+ * sort keys, so only the states of the page itself move. Thread-safe.
+ */
+public record WorkerFinder(String kind, RosterClient client, QueryGate gate) {
+    /** A page that begins beyond so many workers counts as a slow query. */
+    private static final int DEEP = 1_000;
+
+    public long count(Selection selection) {
+        Search search = new Search(selection, Order.BY_NAME);
+        return admit(selection, selection.readsStates(), () -> sum(ask(client.keys(), search), Result::matching));
+    }
+
+    public List<String> names(Selection selection, FindNames.Which which) {
+        boolean isSlow = selection.readsStates();
+        return admit(selection, isSlow, () -> ask(client.keys(), selection, isSlow, part -> new FindNames(part, which)))
+                .values()
+                .stream()
+                .flatMap(found -> found.names().stream())
+                .toList();
+    }
+
+    /**
+     * Checks the selection of a bulk change, and narrows it to the present matches if it reads states. So no replica
+     * reads all states at once. The filters stay, to spare a worker that stops matching.
+     */
+    public Selection forChange(Selection selection) {
+        selection.requireNoBlankText();
+        return selection.readsStates() ? selection.named(names(selection, FindNames.Which.LIVING)) : selection;
+    }
+
+    /** Each worker is consistent, but the page as a whole is no snapshot of one moment. */
+    public Page page(Selection selection, Order order, Paging paging) {
+        Search search = new Search(selection, order);
+        return admit(
+                selection,
+                search.readsStates() || paging.offset() >= DEEP,
+                () -> order.key() == Order.Key.INSTANCE
+                        ? pageByInstance(search, paging)
+                        : page(client.keys(), search, paging.offset(), paging.size()));
+    }
+
+    /** A list of names needs no scan, and so no gate. */
+    private <T> T admit(Selection selection, boolean isSlow, Supplier<T> query) {
+        return selection.names().isListed() ? query.get() : gate.admit(kind, isSlow, query);
+    }
+
+    private Page pageByInstance(Search search, Paging paging) {
+        Map<Integer, Result> counts = ask(client.keys(), search);
+        NavigableMap<String, Set<Integer>> byInstance = counts.keySet().stream()
+                .collect(Collectors.groupingBy(client::ownerName, TreeMap::new, Collectors.toSet()));
+        List<WorkerSnapshot> workers = new ArrayList<>();
+        long before = 0;
+        for (Set<Integer> keys : (search.order().isDescending() ? byInstance.reversed() : byInstance).values()) {
+            long matching = keys.stream()
+                    .mapToLong(key -> counts.getOrDefault(key, Result.NONE).matching())
+                    .sum();
+            int missing = paging.size() - workers.size();
+            if (before + matching > paging.offset() && missing > 0) {
+                Page part = page(keys, search, Math.max(0, paging.offset() - before), missing);
+                workers.addAll(part.workers());
+                matching = part.total();
+            }
+            before += matching;
+        }
+        return new Page(workers, before);
+    }
+
+    /** For a deep page, samples of the rosters first tell where to start. */
+    private Page page(Set<Integer> keys, Search search, long offset, int size) {
+        // Half a step in each roster, and two standard deviations of the sampled part
+        int margin = 1 + (int) (keys.size() / 2.0 + 2 * Math.sqrt(10.0 * offset) / Search.SAMPLE_STEP);
+        int last = (int) (offset / Search.SAMPLE_STEP) - margin;
+        List<Hit> samples = last < 0
+                ? List.of()
+                : hits(ask(keys, search.taking(Integer.MAX_VALUE, Detail.SAMPLE)))
+                        .sorted(search.order()::compare)
+                        .toList();
+        for (last = Math.min(last, samples.size() - 1); last >= 0; last -= margin) {
+            Search rest = search.startingAfter(samples.get(last));
+            long skipped = sum(ask(keys, rest), Result::skipped);
+            if (skipped <= offset) {
+                return fetch(keys, rest, offset - skipped, size);
+            }
+        }
+        return fetch(keys, search, offset, size);
+    }
+
+    /** If a worker has gone or stopped matching since its key was read, the next one takes its place. */
+    private Page fetch(Set<Integer> keys, Search search, long offset, int size) {
+        HitMerge merge = new HitMerge(this::ask, keys, search, offset + size);
+        var _ = merge.next(offset);
+        long total = merge.matching();
+        List<Hit> page = new ArrayList<>();
+        for (List<String> names = merge.next(size); !names.isEmpty(); names = merge.next(size - page.size())) {
+            Search whole = new Search(search.selection().named(names), search.order()).taking(size, Detail.WORKER);
+            List<Hit> found = hits(ask(keys, whole)).toList();
+            page.addAll(found);
+            total -= names.size() - found.size();
+        }
+        // The keys may have changed too
+        page.sort(search.order()::compare);
+        return new Page(new Result(0, 0, page).workers().toList(), total);
+    }
+
+    private Map<Integer, Result> ask(Set<Integer> keys, Search search) {
+        return ask(
+                keys, search.selection(), search.readsStates(), part -> new RosterQuery.FindHits(search.among(part)));
+    }
+
+    private <R> Map<Integer, R> ask(
+            Set<Integer> keys, Selection selection, boolean readsStates, Function<Selection, RosterQuery<R>> query) {
+        return readsStates && !selection.names().isListed()
+                ? gate.askInBatches(keys, batch -> client.query(batch, query.apply(selection)))
+                : client.query(keys, selection, query);
+    }
+
+    private static Stream<Hit> hits(Map<Integer, Result> results) {
+        return results.values().stream().flatMap(result -> result.hits().stream());
+    }
+
+    private static long sum(Map<Integer, Result> results, ToLongFunction<Result> count) {
+        return results.values().stream().mapToLong(count).sum();
+    }
+}

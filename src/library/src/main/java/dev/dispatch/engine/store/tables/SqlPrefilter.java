@@ -1,0 +1,33 @@
+package dev.dispatch.engine.store.tables;
+
+import dev.dispatch.engine.model.query.NameFilter;
+import dev.dispatch.engine.model.query.SearchText;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Conditions that spare a search most rows. They pass more than what matches, and Java decides, because each database
+ * has its own idea of case. Each method returns text for the end of a WHERE clause, and adds its parameters.
+ */
+final class SqlPrefilter {
+    private SqlPrefilter() {}
+
+    static String ofNames(NameFilter filter, List<Object> values) {
+        NameFilter names = filter.shortened();
+        if (names.isListed()) {
+            values.addAll(names.list());
+            return " AND name IN (NULL" + ", ?".repeat(names.list().size()) + ")";
+        }
+        String prefix = names.prefix();
+        return ofText("name", prefix == null ? null : SearchText.of(prefix), values)
+                + ofText("name", names.part(), values);
+    }
+
+    static String ofText(String column, @Nullable SearchText text, List<Object> values) {
+        if (text == null || text.plainRun().isEmpty()) {
+            return "";
+        }
+        values.add("%" + text.plainRun() + "%");
+        return " AND LOWER(" + column + ") LIKE ?";
+    }
+}
