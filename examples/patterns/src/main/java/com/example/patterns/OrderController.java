@@ -2,9 +2,12 @@ package com.example.patterns;
 
 import com.example.patterns.RequestReply.Order;
 import com.example.patterns.RequestReply.Stock;
+import com.example.patterns.TenantDeletion.Deletion;
 import dev.dispatch.worker.Ended;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Workers;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -16,10 +19,12 @@ import org.springframework.web.bind.annotation.RestController;
 class OrderController {
     private final Workers<Order> orders;
     private final Workers<Stock> stocks;
+    private final Workers<Deletion> deletions;
 
-    OrderController(Workers<Order> orders, Workers<Stock> stocks) {
+    OrderController(Workers<Order> orders, Workers<Stock> stocks, Workers<Deletion> deletions) {
         this.orders = orders;
         this.stocks = stocks;
+        this.deletions = deletions;
     }
 
     @PostMapping("/orders/{name}")
@@ -43,5 +48,12 @@ class OrderController {
     @GetMapping("/stocks/{item}")
     Stock stock(@PathVariable String item) {
         return stocks.find(item).orElseThrow().state();
+    }
+
+    /** An application deletes its own rows of the tenant in this transaction too. */
+    @DeleteMapping("/shops/{tenant}")
+    @Transactional
+    void delete(@PathVariable String tenant) {
+        deletions.onCommit().enlist(tenant, new Deletion());
     }
 }

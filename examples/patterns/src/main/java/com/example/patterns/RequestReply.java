@@ -40,7 +40,7 @@ class RequestReply implements Receiver<RequestReply.Order, RequestReply.OrderMes
 
     record Place(String item, int units) implements OrderMessage {
         Place {
-            Assert.isTrue(item.matches("[\\w.-]{1,64}"), "An item has 1 to 64 of the characters A-Z a-z 0-9 _ . -");
+            Assert.isTrue(item.matches("[\\w.:-]{1,64}"), "An item has 1 to 64 of the characters A-Z a-z 0-9 _ . : -");
             Assert.isTrue(units > 0, "The number of units must be positive");
         }
 

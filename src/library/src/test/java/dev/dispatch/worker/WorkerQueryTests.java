@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -135,6 +136,45 @@ class WorkerQueryTests {
         assertThat(names(all().orderByNextTurn()))
                 .containsExactly("Order 1", "Order 10", "Order 2", "Order 9", "Return 3");
         assertThat(names(all().orderByInstance())).isEqualTo(names(all()));
+    }
+
+    @Test
+    void secondOrderIsRefused() {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> all().orderBy("cents").descending().orderBy("step"));
+        assertThatIllegalStateException()
+                .isThrownBy(() -> all().orderByEnlistment().orderByNextTurn());
+        assertThat(names(all().descending().orderBy("cents"))).startsWith("Order 9");
+    }
+
+    @Test
+    void failingWorkersCanComeFirst() {
+        enlist("Zip", new Order("Bob", Step.BROKEN, 5));
+
+        assertThat(names(all().orderByFailingFirst()))
+                .containsExactly("Order 1", "Zip", "Order 10", "Order 2", "Order 9", "Return 3");
+    }
+
+    @Test
+    void prefixIsExact() {
+        Stream.of("7/a", "17/a", "cus_aB/a", "cus_Ab/a").forEach(name -> enlist(name, new Order("", Step.SHIPPED, 0)));
+
+        assertThat(names(all().nameStartsWith("7/"))).containsExactly("7/a");
+        assertThat(names(all().nameStartsWith("cus_aB/"))).containsExactly("cus_aB/a");
+        assertThatIllegalArgumentException().isThrownBy(() -> all().nameStartsWith("Order\u00a0"));
+    }
+
+    @Test
+    void emptyTextIsNoFilterInAListAndIsRefusedInAChange() {
+        for (WorkerQuery query :
+                List.of(all().nameContains(""), all().nameStartsWith("").enlistedBefore(Instant.MAX))) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> orders.terminateAll(query))
+                    .withMessageContaining("is blank");
+            assertThatIllegalArgumentException().isThrownBy(() -> orders.eraseAll(query));
+            assertThat(names(query)).hasSize(5);
+        }
+        assertThat(orders.eraseAll(all().nameIn(List.of()))).isZero();
     }
 
     @Test

@@ -70,7 +70,7 @@ record ActionsController(KindLookup kinds) {
     ServerResponse terminateAll(ServerRequest request) {
         Map<String, String> parameters = Http.parameters(request, "search", "prefix", "all", "state");
         String all = Objects.requireNonNullElse(parameters.remove("all"), "false");
-        boolean isUnfiltered = parameters.values().stream().allMatch(String::isEmpty);
+        boolean isUnfiltered = parameters.values().stream().allMatch(String::isBlank);
         Assert.isTrue(
                 all.equals(String.valueOf(isUnfiltered)),
                 "Set either search=… or all=true; prefix=… and state=… can narrow or replace the search");

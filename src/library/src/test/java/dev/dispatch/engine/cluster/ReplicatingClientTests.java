@@ -19,7 +19,9 @@ import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.query.Order;
 import dev.dispatch.engine.model.query.Search;
+import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Acknowledgment;
 import dev.dispatch.engine.model.value.Mark;
@@ -33,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +88,24 @@ class ReplicatingClientTests {
 
         assertThat(cluster.millis).isGreaterThanOrEqualTo(16_000);
         assertThat(cluster.received).as("no copy follows after the timeout").hasSameSizeAs(receivedInTime);
+    }
+
+    @Test
+    void lateScanIsSentAgainOnlyIfItsRosterHasMoved() {
+        when(cluster.rosters.ownerName(anyInt())).then(_ -> cluster.millis < 5_000 ? "first" : "second");
+        cluster.delayAnswersTo(RosterQuery.FindHits.class);
+        List<Integer> copies = new ArrayList<>();
+        cluster.duringWait = () -> {
+            copies.add(cluster.received.size());
+            if (cluster.millis >= 8_000) {
+                cluster.deliverAnswers();
+            }
+        };
+
+        client("stored", cluster.acknowledgments)
+                .query(Set.of(0), new RosterQuery.FindHits(new Search(Selection.ALL, Order.BY_NAME)));
+
+        assertThat(copies).as("after 2, 4, 6 and 8 s").containsExactly(1, 1, 1, 2);
     }
 
     @Test

@@ -213,7 +213,7 @@ class MessagesApiTests {
                 .singleElement()
                 .asString()
                 .endsWith(
-                        "ada (127.0.0.1) erased the worker of wallets whose name has the SHA-256 f2465f78e06e9352f9f851e5268a84a24fcb51ffef792fca1196e5d9c2c9559b");
+                        "ada (127.0.0.1) erased 1 of wallets: 'f2465f78e06e9352f9f851e5268a84a24fcb51ffef792fca1196e5d9c2c9559b' (texts as SHA-256)");
         assertThat(post("workers/wallets/erase", Map.of("name", "Grace"))).hasStatus(204);
     }
 
@@ -222,12 +222,12 @@ class MessagesApiTests {
             strings = {
                 "{}",
                 "[]",
-                "{\"all\": true}",
+                "{\"search\": \"\"}",
                 "{\"name\": 7}",
                 "{\"name\": \"Ada\", \"all\": true}",
                 "{\"name\": \" Ada\"}"
             })
-    void eraseTakesExactlyOneName(String body) {
+    void eraseRefusesAnUnclearBody(String body) {
         wallets.enlist("Ada", Wallet.EMPTY);
 
         assertThat(post("workers/wallets/erase", JsonMapper.shared().readTree(body)))
@@ -366,7 +366,7 @@ class MessagesApiTests {
     @CsvSource(delimiter = '|', textBlock = """
             dead-letters/discard | {}                               | must be one of
             dead-letters/discard | {"all": false}                   | must be one of
-            dead-letters/discard | {"search": ""}                   | must be one of
+            dead-letters/discard | {"search": ""}                   | is blank
             dead-letters/discard | {"name": "Ada"}                  | must be one of
             dead-letters/discard | {"nmae": "Ada", "all": true}     | must be one of
             dead-letters/discard | {"name": null, "all": true}      | must be one of

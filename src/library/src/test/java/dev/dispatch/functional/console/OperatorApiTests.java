@@ -9,6 +9,7 @@ import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Worker;
+import dev.dispatch.worker.WorkerQuery;
 import dev.dispatch.worker.Workers;
 import io.micrometer.tracing.Tracer;
 import io.micrometer.tracing.handler.DefaultTracingObservationHandler;
@@ -22,6 +23,7 @@ import java.net.ConnectException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -338,7 +340,42 @@ class OperatorApiTests {
         assertThat(post("terminate", Map.of("state", "x", "names", List.of("Ada"))))
                 .hasStatus(400);
         assertThat(mvc().delete().uri(MAILS + "?state=").principal(() -> "ada")).hasStatus(400);
-        assertThat(call(MAILS + "?state=x&status=ended")).hasStatus(400);
+        assertThat(post("terminate", Map.of("search", "", "status", "paused"))).hasStatus(400);
+        assertThat(post("terminate", Map.of("status", "ended"))).hasStatus(400);
+    }
+
+    @Test
+    void searchKeepsItsFinalSpace() {
+        Stream.of("Customer 7 a", "Customer 7 b", "Customer 70", "Customer 71")
+                .forEach(name -> mails().enlist(name, new Mail("draft")));
+
+        assertThat(mvc().delete()
+                        .uri(URI.create(MAILS + "?search=Customer%207%20"))
+                        .principal(() -> "ada"))
+                .hasStatusOk();
+
+        assertThat(names("")).containsExactly("Customer 70", "Customer 71");
+    }
+
+    @Test
+    void erasureSparesTheWorkersThatHaveEnlistedSinceAList() {
+        mails().enlist(Map.of(
+                "guarded 1", new Mail("draft"), "guarded 2", new Mail("draft"), "guarded 3", new Mail("draft")));
+        mails().terminateAll(WorkerQuery.all());
+        Instant until = Instant.parse(get(MAILS).get("until").stringValue());
+        await().until(() -> System.currentTimeMillis() > until.toEpochMilli());
+        mails().enlist(Map.of("guarded 1", new Mail("draft"), "guarded 2", new Mail("draft")));
+        mails().terminate("guarded 2");
+
+        assertThat(post("erase?until=" + until, Map.of("prefix", "guarded")))
+                .bodyJson()
+                .isEqualTo("{\"workers\": 1}");
+
+        assertThat(names("prefix=guarded")).containsExactly("guarded 1");
+        assertThat(names("prefix=guarded&status=ended&state=DRAFT")).containsExactly("guarded 2");
+        assertThat(post("erase", Map.of("names", List.of("guarded 3"))))
+                .bodyJson()
+                .isEqualTo("{\"workers\": 0}");
     }
 
     private void fail(String step, String... names) {

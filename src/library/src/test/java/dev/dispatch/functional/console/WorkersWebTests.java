@@ -196,8 +196,8 @@ class WorkersWebTests {
             GET    | /devices?page=-1            | 400 | page must be 0 to 42949671, not -1
             GET    | /devices?size=501           | 400 | size must be 1 to 500, not 501
             GET    | /devices?sort=name,up       | 400 | sort must be a field, optionally with asc or desc
-            GET    | /devices?sort=colour        | 400 | Workers are sorted by one of [name, instance
-            GET    | /devices?serach=a           | 400 | Unknown parameter 'serach'; allowed: page, search, size, sort
+            GET    | /devices?sort=colour        | 400 | Workers are sorted by one of [failures, health
+            GET    | /devices?serach=a           | 400 | Unknown parameter 'serach'; allowed: page, search, prefix, size, sort
             GET    | /devices?size=1&size=2      | 400 | Parameter 'size' must be given only once
             GET    | /devices/                   | 400 | Required parameter 'name' is not present
             GET    | /nobody                     | 404 | There are no workers of the kind 'nobody'
@@ -222,7 +222,7 @@ class WorkersWebTests {
             null                             | The body must be one of
             ["Ada"]                          | The body must be one of
             {}                               | The body must be one of
-            {"search": " "}                  | The body must be one of
+            {"search": " "}                  | is blank
             {"search": null}                 | The body must be one of
             {"search": 1}                    | The body must be one of
             {"all": false}                   | The body must be one of

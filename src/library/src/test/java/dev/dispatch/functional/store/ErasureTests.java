@@ -1,6 +1,7 @@
 package dev.dispatch.functional.store;
 
 import static dev.dispatch.fixtures.DispatchExtension.workers;
+import static dev.dispatch.worker.WorkerQuery.all;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -18,11 +19,13 @@ import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -127,6 +130,72 @@ class ErasureTests {
         assertThat(customers.call(ADA, new Mail("new@example.org", Effect.ARRIVES, MARKER)))
                 .isEqualTo(new Customer("new@example.org"));
         assertThat(names(store, "dispatch_workers")).containsExactly(ADA, "Bob");
+    }
+
+    @ParameterizedTest
+    @DatabaseSource
+    void queryErasesLivingAndEndedWorkersAndWhatHasNoWorker(TestDatabase database, @TempDir Path folder) {
+        DataSource pool = dispatch.pool(database.createAsRecommended(folder));
+        JdbcTemplate store = new JdbcTemplate(pool);
+        Workers<Customer> customers = start(shop().storingIn(pool));
+        customers.call("adam", new Mail("adam@example.com", Effect.ARRIVES, "key"));
+        plantEverywhere(customers);
+        for (int mail = 0; mail < 10; mail++) {
+            customers.call("mail " + mail, new Mail(MARKER, mail < 8 ? Effect.FINISHES : Effect.ARRIVES, MARKER));
+        }
+        customers.enlist("mail 0", new Customer("namesake@example.com"));
+        customers.call("Ada's keys", new Mail("", Effect.FINISHES, MARKER));
+        store.update("DELETE FROM dispatch_workers WHERE name = 'Ada''s keys'"); // as keep-ended does
+        dispatch.closeInstances();
+        customers = start(shop().storingIn(pool));
+
+        assertThat(customers.eraseAll(all().where("email", MARKER))).isEqualTo(10);
+        assertThat(names(store, "dispatch_workers")).containsExactly("adam", "mail 0");
+        assertThat(customers.eraseAll(all().nameStartsWith("Ada").enlistedBefore(Instant.MAX)))
+                .isZero();
+        assertThat(names(store, "dispatch_keys")).containsExactly("Ada's keys", "adam", "mail 0");
+
+        assertThat(customers.eraseAll(all().nameStartsWith("Ada"))).isOne();
+        assertThat(customers.eraseAll(all().nameContains("MAIL"))).isOne();
+        assertThat(tablesWithMarker(store)).isEmpty();
+        assertNoMemoryHasMarker();
+        assertThat(names(store, "dispatch_keys")).containsExactly("adam");
+    }
+
+    @Test
+    void queryErasesMoreWorkersThanOnePageHas() {
+        DataSource pool = dispatch.pool(dispatch.memoryDatabase());
+        Workers<Customer> customers = start(shop().storingIn(pool));
+        customers.enlist(IntStream.range(0, 5_000)
+                .boxed()
+                .collect(Collectors.toMap(each -> "mail " + each, each -> new Customer(each % 2 == 0 ? MARKER : ""))));
+        customers.terminateAll(all());
+        dispatch.closeInstances();
+        new JdbcTemplate(pool)
+                .update("UPDATE dispatch_workers SET ended_at = ?", System.currentTimeMillis() - 7_200_000);
+
+        assertThat(start(shop().storingIn(pool)).eraseAll(all().where("email", MARKER)))
+                .isEqualTo(2_500);
+
+        assertThat(tablesWithMarker(new JdbcTemplate(pool))).isEmpty();
+        assertThat(names(new JdbcTemplate(pool), "dispatch_workers")).hasSize(2_500);
+    }
+
+    @Test
+    void retryOfAQueryByAFieldStillFindsTheKeys() {
+        DataSource pool = dispatch.pool(dispatch.memoryDatabase());
+        JdbcTemplate store = new JdbcTemplate(pool);
+        Workers<Customer> customers = start(shop().storingIn(pool));
+        customers.call(ADA, new Mail(MARKER, Effect.ARRIVES, MARKER));
+        store.execute("CREATE TABLE audit AS SELECT digest, kind FROM dispatch_keys");
+        store.execute("ALTER TABLE audit ADD FOREIGN KEY (digest, kind) REFERENCES dispatch_keys (digest, kind)");
+        assertThatThrownBy(() -> customers.eraseAll(all().where("email", MARKER)))
+                .hasMessageContaining("erase again");
+        store.execute("DROP TABLE audit");
+
+        assertThat(customers.eraseAll(all().where("email", MARKER))).isOne();
+
+        assertThat(tablesWithMarker(store)).isEmpty();
     }
 
     @Test
