@@ -30,9 +30,10 @@ import org.springframework.util.StringUtils;
  * {@code terminateAll} and {@code eraseAll} refuse a blank prefix or part of a name.
  *
  * <p>A <em>field</em> is a component or a property of the state, by its name in Java. Dots lead into nested objects and
- * maps with strings as keys, as in {@code address.city}. The field must hold a single value, such as a text, a number,
- * a boolean, an enum constant or a time. An object or a list can only be compared with null. A subtype that lacks the
- * field has null there.
+ * maps with strings as keys, as in {@code address.city}. The last key may have dots itself, as in
+ * {@code labels.app.kubernetes.io/name}. The field must hold a single value, such as a text, a number, a boolean, an
+ * enum constant, a time or an id. An object or a list can only be compared with null. A field is null if its
+ * {@code Optional} is empty, if its subtype lacks it, or if the path to it ends early.
  *
  * <p>The method that runs a query throws an {@link IllegalArgumentException} for a field that it cannot compare, such
  * as one with {@code @JsonFormat}.
@@ -156,7 +157,8 @@ public final class WorkerQuery {
 
     /**
      * Sorts by a field of the state, instead of the name. Null comes first, texts ignore case, and enum constants have
-     * the order of their declaration.
+     * the order of their declaration. A {@code UUID} or another id sorts like its stored text or number. A field whose
+     * JSON has no order is refused, such as a {@code Period}, or a date that begins with the day.
      */
     public WorkerQuery orderBy(String field) {
         return orderBy(Order.Key.FIELD, Objects.requireNonNull(field, "The field is null"));

@@ -7,19 +7,29 @@ import dev.dispatch.engine.model.query.FieldValue;
 import dev.dispatch.engine.model.query.StateField;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.state.WrittenProperties;
+import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Calendar;
 import java.util.Date;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +40,7 @@ import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.node.ContainerNode;
 
 /**
  * Translates the Java name of a field into a {@link JsonField}. It refuses each field that a roster could not compare
@@ -51,19 +62,31 @@ final class StateFields {
             LocalDateTime.class, new Time(JsonField.Type.LOCAL_DATE_TIME, ZonedDateTime::toLocalDateTime),
             LocalDate.class, new Time(JsonField.Type.LOCAL_DATE, ZonedDateTime::toLocalDate),
             LocalTime.class, new Time(JsonField.Type.TEXT, ZonedDateTime::toLocalTime),
+            Year.class, new Time(JsonField.Type.NUMBER, Year::from),
+            YearMonth.class, new Time(JsonField.Type.TEXT, YearMonth::from),
             Duration.class, new Time(JsonField.Type.DURATION, time -> Duration.ofHours(time.getHour())));
 
-    // As texts, these two are in the wrong order in a format that begins with the day, or has no padding
-    private static final ZonedDateTime EARLIER = ZonedDateTime.parse("2026-12-31T09:30:00Z");
-    private static final ZonedDateTime LATER = ZonedDateTime.parse("2027-01-01T13:00:00Z");
+    // Their texts are out of order in a format that begins with the day, or has no padding
+    private static final List<ZonedDateTime> SAMPLES = Stream.of(
+                    "2026-12-31T09:30Z",
+                    "2027-01-09T10:30Z",
+                    "2027-01-10T13:00Z",
+                    "2027-09-01T13:00Z",
+                    "2027-10-01T13:00Z")
+            .map(ZonedDateTime::parse)
+            .toList();
 
-    private static final Set<Class<?>> SORTED_AS_WRITTEN = Set.of(String.class, Character.class, Boolean.class);
+    /** Their stored texts have no useful order. */
+    private static final Set<Class<?>> UNORDERED = Set.of(Period.class, OffsetTime.class, ZoneOffset.class);
 
     private final ObjectMapper mapper;
     private final JavaType state;
 
-    /** The class is that of the wrapper if the field is a primitive. */
-    private record Found(JsonField field, Class<?> type) {}
+    /**
+     * @param type never a primitive
+     * @param stored differs from the type if that has a {@code @JsonValue}
+     */
+    private record Found(JsonField field, Class<?> type, JavaType stored) {}
 
     StateFields(StateCodec<?> codec) {
         this.mapper = codec.mapper();
@@ -75,8 +98,8 @@ final class StateFields {
         return withPathInErrors(path, found -> {
             Assert.isTrue(
                     isSortable(found),
-                    "a query sorts only by texts, numbers, booleans, enums and times in their usual formats, and not by this "
-                            + found.type().getSimpleName());
+                    "the JSON of this %s has no order; sort by a text, a number or a time in its usual format"
+                            .formatted(found.type().getSimpleName()));
             return found.field();
         });
     }
@@ -113,32 +136,61 @@ final class StateFields {
         Assert.isTrue(!mapper.isEnabled(SerializationFeature.WRAP_ROOT_VALUE), "the JsonMapper wraps root values");
         List<Names> steps = new ArrayList<>();
         JavaType type = state;
-        boolean isInEachSubtype = false;
-        for (String name : path.split("\\.", -1)) {
-            isInEachSubtype = false;
-            if (type.isMapLikeType()) {
-                Assert.isTrue(type.getKeyType().hasRawClass(String.class), "the keys of its map are no strings");
-                steps.add(new Names(List.of(name)));
-                type = type.getContentType();
-            } else if (isUntyped(type.getRawClass())) {
-                steps.add(new Names(List.of(name)));
+        boolean hasDefault = false;
+        for (Deque<String> names = new ArrayDeque<>(List.of(path.split("\\.", -1))); !names.isEmpty(); ) {
+            if (hasKeys(type)) {
+                Assert.isTrue(
+                        !type.isMapLikeType() || type.getKeyType().hasRawClass(String.class),
+                        "the keys of its map are no strings");
+                type = type.isMapLikeType() ? type.getContentType() : mapper.constructType(Object.class);
+                // Unless fields of the values follow, the rest is one step. Only the stored keys tell what its dots
+                // mean
+                StringJoiner key = new StringJoiner(".").add(names.remove());
+                while (!names.isEmpty() && !WrittenProperties.isObject(mapper, leafOf(type))) {
+                    key.add(names.remove());
+                    type = type.isMapLikeType() ? type.getContentType() : type;
+                }
+                steps.add(new Names(List.of(key.toString())));
+                hasDefault = false;
             } else {
-                WrittenProperties.Property property = new WrittenProperties(mapper, type).find(name);
+                WrittenProperties.Property property = new WrittenProperties(mapper, type).find(names.remove());
                 steps.add(new Names(property.jsonNames()));
                 type = property.type();
-                isInEachSubtype = property.isInEachSubtype();
+                // A subtype that never had the field must not pass for one with the value 0
+                hasDefault = type.isPrimitive() && property.isInEachSubtype();
             }
             type = type.isReferenceType() ? type.getContentType() : type;
+            Assert.isTrue(
+                    !hasKeys(type) || mapper.serializationConfig().getDefaultTyper(type) == null,
+                    "default typing may wrap it");
         }
-        Class<?> boxed = ClassUtils.resolvePrimitiveIfNecessary(type.getRawClass());
-        // A subtype that never had the field must not pass for one with the value 0
-        boolean hasDefault = type.isPrimitive() && isInEachSubtype && boxed != Character.class;
-        FieldValue ifAbsent =
-                !hasDefault ? FieldValue.NULL : boxed == Boolean.class ? FieldValue.FALSE : FieldValue.of(0);
-        Time time = TIMES.get(boxed);
+        JavaType stored = WrittenProperties.storedAs(mapper, type);
+        FieldValue ifAbsent = !hasDefault || type.hasRawClass(char.class)
+                ? FieldValue.NULL
+                : type.hasRawClass(boolean.class) ? FieldValue.FALSE : FieldValue.of(0);
+        Time time = timeOf(stored);
         JsonField.Type strings =
-                time != null ? time.type() : isNumber(boxed) ? JsonField.Type.NUMBER : JsonField.Type.TEXT;
-        return new Found(new JsonField(steps, strings, constantsOf(boxed), ifAbsent), boxed);
+                time != null ? time.type() : isNumber(boxed(stored)) ? JsonField.Type.NUMBER : JsonField.Type.TEXT;
+        return new Found(new JsonField(steps, strings, constantsOf(boxed(stored)), ifAbsent), boxed(type), stored);
+    }
+
+    private static boolean hasKeys(JavaType type) {
+        return type.isMapLikeType() || isUntyped(type.getRawClass());
+    }
+
+    private static JavaType leafOf(JavaType type) {
+        return type.isMapLikeType() ? leafOf(type.getContentType()) : type;
+    }
+
+    private static Class<?> boxed(JavaType type) {
+        return ClassUtils.resolvePrimitiveIfNecessary(type.getRawClass());
+    }
+
+    private static @Nullable Time timeOf(JavaType type) {
+        return TIMES.get(
+                type.isTypeOrSubTypeOf(Date.class) || type.isTypeOrSubTypeOf(Calendar.class)
+                        ? Date.class
+                        : type.getRawClass());
     }
 
     private static boolean isUntyped(Class<?> type) {
@@ -154,33 +206,49 @@ final class StateFields {
     }
 
     private boolean isSortable(Found found) {
-        Class<?> type = found.type();
-        Time time = TIMES.get(type);
-        if (time != null) {
-            return valueOf(found, time.sample().apply(EARLIER))
-                            .compareTo(valueOf(found, time.sample().apply(LATER)))
-                    < 0;
+        JavaType type = found.stored();
+        Time time = timeOf(type);
+        Stream<?> samples = time != null
+                ? SAMPLES.stream().map(time.sample())
+                : Stream.ofNullable(boxed(type).getEnumConstants()).flatMap(Stream::of);
+        List<FieldValue> values = samples.map(sample -> valueOf(found, sample)).toList();
+        if (!values.isEmpty()) {
+            return !values.contains(FieldValue.COMPOSITE)
+                    && values.equals(values.stream().sorted().toList());
         }
-        if (type.isEnum()) {
-            return Stream.of(type.getEnumConstants())
-                    .noneMatch(constant -> valueOf(found, constant).equals(FieldValue.COMPOSITE));
-        }
-        return isNumber(type) || isUntyped(type) || SORTED_AS_WRITTEN.contains(type);
+        // For example a version, whose 1.10 comes after 1.9
+        boolean hasOwnOrder = type.hasRawClass(String.class)
+                && Comparable.class.isAssignableFrom(found.type())
+                && found.type() != String.class
+                && Stream.of(found.type().getDeclaredFields())
+                                .filter(each -> !Modifier.isStatic(each.getModifiers()))
+                                .count()
+                        > 1;
+        return !hasOwnOrder
+                && !UNORDERED.contains(type.getRawClass())
+                && !type.isContainerType()
+                && !type.isTypeOrSubTypeOf(ContainerNode.class)
+                && !WrittenProperties.isObject(mapper, type);
     }
 
     private List<Names> constantsOf(Class<?> type) {
-        return Stream.ofNullable(type.getEnumConstants())
-                .flatMap(Stream::of)
-                .map(constant -> spellingsOf((Enum<?>) constant))
+        List<Enum<?>> constants = type.getEnumConstants() instanceof Enum<?>[] all ? List.of(all) : List.of();
+        List<String> written = constants.stream()
+                .map(each -> mapper.valueToTree(each).asString(""))
+                .toList();
+        return constants.stream()
+                .map(constant -> spellingsOf(constant, written))
                 .toList();
     }
 
-    private Names spellingsOf(Enum<?> constant) {
-        List<String> spellings =
-                new ArrayList<>(List.of(mapper.valueToTree(constant).asString(""), constant.name()));
+    /** The spelling that is written today wins over the equal name or alias of another constant. */
+    private static Names spellingsOf(Enum<?> constant, List<String> written) {
+        List<String> spellings = new ArrayList<>(List.of(constant.name()));
         Stream.ofNullable(ReflectionUtils.findField(constant.getDeclaringClass(), constant.name()))
                 .flatMap(field -> Stream.ofNullable(field.getAnnotation(JsonAlias.class)))
                 .forEach(alias -> spellings.addAll(List.of(alias.value())));
+        spellings.removeAll(written);
+        spellings.add(written.get(constant.ordinal()));
         return new Names(spellings);
     }
 }

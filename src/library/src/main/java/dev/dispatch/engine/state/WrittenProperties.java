@@ -10,16 +10,20 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanUtils;
 import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.annotation.JsonSerialize;
 import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.ClassIntrospector;
 import tools.jackson.databind.jsonFormatVisitors.JsonFormatVisitorWrapper;
 import tools.jackson.databind.jsonFormatVisitors.JsonObjectFormatVisitor;
 import tools.jackson.databind.jsontype.NamedType;
@@ -52,9 +56,11 @@ public final class WrittenProperties {
                 return new JsonObjectFormatVisitor.Base(getContext()) {
                     @Override
                     public void property(BeanProperty property) {
-                        // A member comes again for each of its aliases
+                        // A member comes again for each of its aliases, and for each field that unwraps its class
                         if (properties.stream()
-                                .noneMatch(known -> Objects.equals(known.getMember(), property.getMember()))) {
+                                .noneMatch(known -> Objects.equals(known.getMember(), property.getMember())
+                                        && !known.findAliases(mapper.serializationConfig())
+                                                .isEmpty())) {
                             properties.add(property);
                         }
                     }
@@ -81,6 +87,23 @@ public final class WrittenProperties {
                 .forEachOrdered(subtype -> add(mapper.getTypeFactory().constructSpecializedType(type, subtype)));
     }
 
+    /** Whether a type or one of its subtypes has properties. */
+    public static boolean isObject(ObjectMapper mapper, JavaType type) {
+        return !type.isTypeOrSubTypeOf(JsonNode.class)
+                && new WrittenProperties(mapper, type).all().findAny().isPresent();
+    }
+
+    /** The type of the {@code @JsonValue} of an id or a like wrapper; otherwise the type itself. */
+    public static JavaType storedAs(ObjectMapper mapper, JavaType type) {
+        if (type.isEnumType() || BeanUtils.isSimpleValueType(type.getRawClass())) {
+            return type;
+        }
+        ClassIntrospector classes = mapper.serializationConfig().classIntrospectorInstance();
+        AnnotatedMember value = classes.introspectForSerialization(type, classes.introspectClassAnnotations(type))
+                .findJsonValueAccessor();
+        return value == null ? type : value.getType();
+    }
+
     private static void requireNoWrapper(@Nullable JsonTypeInfo info) {
         Assert.isTrue(
                 info == null || !info.include().name().startsWith("WRAPPER"), "@JsonTypeInfo puts it into a wrapper");
@@ -102,8 +125,13 @@ public final class WrittenProperties {
                     name + " has a JSON format of its own");
             Assert.isTrue(
                     each.getType().equals(first.getType()) && each.getName().equals(first.getName()),
-                    "the subtypes of %s store %s with different types or names".formatted(owner, name));
+                    "the subtypes or unwrapped objects of %s store %s with different types or names"
+                            .formatted(owner, name));
             requireNoWrapper(each.getAnnotation(JsonTypeInfo.class));
+            JavaType content = each.getType().isMapLikeType() ? each.getType().getContentType() : each.getType();
+            Assert.isTrue(
+                    each.getAnnotation(JsonTypeInfo.class) == null || !content.isJavaLangObject(),
+                    "@JsonTypeInfo may wrap it");
         }
         Stream<String> aliases = named.stream()
                 .flatMap(each -> each.findAliases(mapper.serializationConfig()).stream())

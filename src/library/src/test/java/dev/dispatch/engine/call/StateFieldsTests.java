@@ -226,9 +226,8 @@ class StateFieldsTests {
     @CsvSource(delimiter = '|', textBlock = """
             costumer       | the stored fields of Order are customer, isUrgent, step, shipTo
             customer.first | the JSON of String has no fields
-            shipTo         | and not by this Address
-            tags           | and not by this List
-            sku            | and not by this Sku
+            shipTo         | this Address has no order
+            tags           | this List has no order
             counts.OPEN    | the keys of its map are no strings
             payment.payer  | store payer with different types or names
             fee.cents      | @JsonTypeInfo puts it into a wrapper

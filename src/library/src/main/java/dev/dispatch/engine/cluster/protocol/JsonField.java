@@ -11,6 +11,8 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
@@ -59,15 +61,9 @@ public record JsonField(List<Names> path, Type type, List<Names> constants, Fiel
     public FieldValue valueIn(byte[] state) {
         try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), state)) {
             json.nextToken();
-            for (int depth = 0; depth < path.size(); depth++) {
-                if (!json.hasToken(JsonToken.START_OBJECT)) {
-                    return FieldValue.NULL;
-                }
-                if (!enter(json, path.get(depth).all())) {
-                    return depth == path.size() - 1 ? ifAbsent : FieldValue.NULL;
-                }
-            }
-            return read(json);
+            return path.isEmpty()
+                    ? read(json)
+                    : Objects.requireNonNullElse(find(json, 0, path.getFirst().all()), FieldValue.NULL);
         }
     }
 
@@ -76,16 +72,32 @@ public record JsonField(List<Names> path, Type type, List<Names> constants, Fiel
         return new JsonField(List.of(), type, constants, FieldValue.NULL).valueIn(value);
     }
 
-    /** Moves to the value of a property, and returns false if the present object has none of these names. */
-    private static boolean enter(JsonParser json, List<String> names) {
+    /**
+     * Looks for a step of the path in the present value. A dot in a step may lead into an object, or be part of a key.
+     * Returns null at the end of the value if it lacks the step.
+     */
+    private @Nullable FieldValue find(JsonParser json, int depth, List<String> step) {
+        if (!json.hasToken(JsonToken.START_OBJECT)) {
+            json.skipChildren();
+            return null;
+        }
+        boolean isLast = depth == path.size() - 1;
+        String first = step.getFirst();
         for (String name = json.nextName(); name != null; name = json.nextName()) {
             json.nextToken();
-            if (names.contains(name)) {
-                return true;
+            if (step.contains(name)) {
+                return isLast
+                        ? read(json)
+                        : Objects.requireNonNullElse(
+                                find(json, depth + 1, path.get(depth + 1).all()), FieldValue.NULL);
             }
-            json.skipChildren();
+            if (!first.startsWith(".", name.length()) || !first.startsWith(name)) {
+                json.skipChildren();
+            } else if (find(json, depth, List.of(first.substring(name.length() + 1))) instanceof FieldValue found) {
+                return found;
+            }
         }
-        return false;
+        return isLast && !ifAbsent.equals(FieldValue.NULL) ? ifAbsent : null;
     }
 
     private FieldValue read(JsonParser json) {
