@@ -34,14 +34,18 @@ record ScaleInstance(BenchContext context, String jars, Path store) {
     }
 
     Node start(String... settings) {
+        return start(0, settings);
+    }
+
+    Node start(int index, String... settings) {
         List<String> arguments = new ArrayList<>(List.of(
                 "--dispatch.store.type=sqlite",
                 "--dispatch.store.file=" + store,
                 "--dispatch.web.local=true",
                 "--logging.level.dev.dispatch=error")); // each dead letter has a line
         arguments.addAll(List.of(settings));
-        ProcessBuilder process = WebApplication.process(context, jars, List.of(), "ScaleApplication", arguments);
-        Node node = Node.start("scale", Machine.LOOPBACK, Ports.http(0), process, store.resolveSibling("scale.log"));
+        ProcessBuilder process = WebApplication.process(context, jars, List.of(), "ScaleApplication", arguments, index);
+        Node node = Node.start("scale", Machine.LOOPBACK, Ports.http(index), process, store.resolveSibling(index == 0 ? "scale.log" : "scale-" + index + ".log"));
         try {
             Wait.until("the application has started", LIMIT, () -> {
                 node.requireAlive();

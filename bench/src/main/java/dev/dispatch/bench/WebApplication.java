@@ -49,6 +49,11 @@ final class WebApplication {
     /** Without {@code jars}, the application has no Dispatch. */
     static ProcessBuilder process(
             BenchContext context, String jars, List<String> jvmOptions, String mainClass, List<String> arguments) {
+        return process(context, jars, jvmOptions, mainClass, arguments, 0);
+    }
+
+    /** The same for one of several instances, counted from 0. */
+    static ProcessBuilder process(BenchContext context, String jars, List<String> jvmOptions, String mainClass, List<String> arguments, int node) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(context.centerOptions().options());
@@ -60,9 +65,9 @@ final class WebApplication {
         command.addAll(List.of(
                 PACKAGE + mainClass,
                 "--server.address=" + Machine.LOOPBACK.address(),
-                "--server.port=" + Ports.http(0),
+                "--server.port=" + Ports.http(node),
                 "--dispatch.bind-address=127.0.0.1",
-                "--dispatch.cluster.port=" + Ports.cluster(0)));
+                "--dispatch.cluster.port=" + Ports.cluster(node)));
         command.addAll(arguments);
         return SystemUnderTest.process(Map.of(), command.toArray(String[]::new));
     }

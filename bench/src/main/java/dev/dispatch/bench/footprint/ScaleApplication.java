@@ -1,5 +1,6 @@
 package dev.dispatch.bench.footprint;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.dispatch.worker.DeadLetterEvent;
 import dev.dispatch.worker.MessageRejectedException;
 import dev.dispatch.worker.Receiver;
@@ -36,7 +37,11 @@ public class ScaleApplication {
     private static final int LETTERS_PER_WORKER = 3;
 
     /** A worker that repeats every 4 s, or sleeps until a time. */
-    public record Item(long turns, @Nullable Instant wakeAt) {}
+    public record Item(long turns, @Nullable Instant wakeAt, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String text) {
+        Item next() {
+            return new Item(turns + 1, wakeAt, text);
+        }
+    }
 
     public record Inbox(long messages) {}
 
@@ -45,7 +50,7 @@ public class ScaleApplication {
     static final class Items implements Worker<Item> {
         @Override
         public Item turn(Item item, Turn turn) {
-            return new Item(item.turns() + 1, item.wakeAt());
+            return item.next();
         }
 
         @Override
@@ -111,8 +116,8 @@ public class ScaleApplication {
     /** Enlists workers with one call. */
     @PostMapping("/items")
     long enlist(
-            @RequestParam("from") int from, @RequestParam("count") int count, @RequestParam("asleep") boolean asleep) {
-        Item item = new Item(0, asleep ? Instant.now().plus(Duration.ofDays(14)) : null);
+            @RequestParam("from") int from, @RequestParam("count") int count, @RequestParam("asleep") boolean asleep, @RequestParam(name = "bytes", defaultValue = "0") int bytes) {
+        Item item = new Item(0, asleep ? Instant.now().plus(Duration.ofDays(14)) : null, bytes == 0 ? null : "x".repeat(bytes));
         Map<String, Item> states = new HashMap<>();
         for (int number = from; number < from + count; number++) {
             states.put("item-" + number, item);
