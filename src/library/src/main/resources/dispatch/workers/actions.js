@@ -77,6 +77,18 @@ export async function perform({ verb, description, consequence, subjects, send }
   acting = false;
 }
 
+/** Performs an action whose question needs an answer of the instance. `load` returns the argument of {@link perform}. */
+export async function prepare(load) {
+  if (acting) return report("Another action is still under way.", "warning");
+  acting = true;
+  report("Checking…");
+  const action = await load().catch((problem) => report(`Nothing was changed. ${problem.message}`, "failure"));
+  acting = false;
+  if (!action) return;
+  report("");
+  return perform(action);
+}
+
 function ask(question, consequence, verb) {
   const dialog = $("dialog");
   write($("#question"), question);

@@ -47,6 +47,14 @@ export async function get(path, keepMillis = 0) {
   return cache.get(path).answer;
 }
 
+/** The living or ended worker of a name; undefined if there is none. */
+export function findWorker(kind, name) {
+  const path = pathOf(kind, name);
+  return get(`${path}${path.includes("?") ? "&" : "?"}ended=true`).catch((problem) => {
+    if (problem.status !== 404) throw problem;
+  });
+}
+
 export async function post(path, body) {
   const send = (token) => call(path, {
     method: "POST",

@@ -4,7 +4,7 @@ import { pathOf, post } from "./api.js";
 import { $, enable, isEnabled, write } from "./dom.js";
 import { indented } from "./texts.js";
 
-/** Returns a function that shows a worker's state, and returns whether a draft is open. */
+/** `show` shows a worker's state, and returns whether a draft is open. `discard` drops the draft. */
 export function stateEditor(kindName, name, refresh) {
   let worker;
   /** The text and revision with which the draft began, and whether a save has met a conflict; null without a draft. */
@@ -17,7 +17,7 @@ export function stateEditor(kindName, name, refresh) {
     worker = latest;
     const lives = worker && !worker.ended;
     write($("#state-title"), !lives ? "Last state" : origin ? "Current state" : "State");
-    if (worker) write($("#state"), indented(worker.stateText));
+    if (worker || !origin) write($("#state"), worker ? indented(worker.stateText) : "");
     write($("#unreadable"), worker?.unreadable ? `The application cannot read this state: ${worker.unreadable}` : "", "failure");
     $("#edit").hidden = !lives || Boolean(origin);
     $("#editor").hidden = !origin;
@@ -32,8 +32,13 @@ export function stateEditor(kindName, name, refresh) {
     $("#draft").ariaInvalid = isInvalid;
   }
 
-  function close() {
+  function discard() {
     origin = null;
+    $("#draft").value = "";
+  }
+
+  function close() {
+    discard();
     show(worker);
     $("#edit").focus();
   }
@@ -69,5 +74,5 @@ export function stateEditor(kindName, name, refresh) {
     refresh();
   };
   addEventListener("beforeunload", (event) => origin && $("#draft").value !== origin.text && event.preventDefault());
-  return show;
+  return { show, discard };
 }

@@ -2,18 +2,20 @@
 import { report, showActions } from "./actions.js";
 import { get, kindUrl, pathOf, queryOf, workerUrl } from "./api.js";
 import { $, $$, enable, isEnabled, reconcile, showTop, write } from "./dom.js";
-import { TONES, canHave, count, end, hasSkipped, nextTurn, nounOf, number, past, retention, summary, withMessageFailure, workersWith } from "./texts.js";
+import { eraseMatching, eraseSelected } from "./erase.js";
+import { MAX_ENDED, TONES, canHave, count, end, hasSkipped, matching, nextTurn, nounOf, number, past, retention, summary, withMessageFailure, workersIn, workersWith } from "./texts.js";
 
 const DEFAULTS = { status: "", cause: "", search: "", state: "", sort: "health,asc", page: "0", size: "50" };
 const DEBOUNCE_MILLIS = 250;
 /** The most names that one call takes. */
 const MAX_NAMES = 500;
-/** The API counts no more ended workers. */
-const MAX_ENDED = 10_000;
 /** A list of ended workers is a query of the application's database, so it is refreshed less often. */
 const ENDED_MILLIS = 15_000;
-/** The statuses that are not adjectives. */
-const CLAUSES = { "gave-up": "that gave up", "has-messages": "with messages", unscheduled: "without a next turn" };
+/** A search of their states reads all of them. So it is refreshed even less often, and waits longer for the next key. */
+const ENDED_STATES_MILLIS = 60_000;
+const ENDED_STATES_DEBOUNCE_MILLIS = 1_000;
+/** Other workers run or have messages by the time of a call, so these filters end no workers. */
+const FLEETING = ["running", "has-messages"];
 
 /** The filter, order and page, which the URL keeps. */
 function view() {
@@ -27,7 +29,8 @@ function showSearch() {
 }
 
 export function workerList(kindName, refresh) {
-  const selected = new Set();
+  /** The selected names, each with the time at which its worker has enlisted. */
+  const selected = new Map();
   // Actions apply to the filter whose result is on the page, not to one that is still being typed or loaded
   let shown = {};
   let debounce;
@@ -47,13 +50,14 @@ export function workerList(kindName, refresh) {
       const living = await get(path + queryOf({ status, cause, search, state, sort, page, size }));
       if (living.page.totalElements || !search || status || cause || state) return living;
     }
-    return { ...(await get(path + queryOf({ status: "ended", search, state, page, size }), ENDED_MILLIS)), ended: true };
+    const ended = await get(path + queryOf({ status: "ended", search, state, page, size }), state ? ENDED_STATES_MILLIS : ENDED_MILLIS);
+    return { ...ended, ended: true };
   }
 
   function show(kind, { status, cause, search, state, sort }, { content, page, ended, until }) {
     const lastPage = Math.max(0, page.totalPages - 1);
     if (page.number > lastPage) return go({ page: lastPage }, "replaceState");
-    const filter = { status, cause, search, state };
+    const filter = { status, cause: ended ? "" : cause, search, state };
     if (JSON.stringify(filter) !== JSON.stringify(shown.filter)) selected.clear();
     shown = { kind, filter, ended, until, total: page.totalElements, page: page.number };
     $("#list").hidden = false;
@@ -86,17 +90,17 @@ export function workerList(kindName, refresh) {
       const { status } = link.dataset;
       const workers = workersWith(kind, status);
       link.hidden = !canHave(kind, status);
-      link.href = urlWith({ status, cause: "", state: status === "ended" ? "" : filter.state, page: 0 });
+      link.href = urlWith({ status, cause: "", page: 0 });
       link.ariaCurrent = status === filter.status ? "true" : null;
       write($("span", link), workers === undefined ? "" : number(workers), workers && TONES[status]);
     }
     write($("#matching"), (ended && total >= MAX_ENDED ? "At least " : "") + description());
-    write($("#scope"), !ended ? "" : filter.status ? retention(kind) : "No living worker matches.");
-    $("#search-state").disabled = filter.status === "ended";
-    $("#search-ended").hidden = ended || !filter.search;
-    $("#search-ended").href = urlWith({ status: "ended", cause: "", state: "", page: 0 });
+    const pace = filter.state && " This search repeats once a minute.";
+    write($("#scope"), !ended ? "" : filter.status ? retention(kind) + pace : "No living worker matches.");
+    $("#search-ended").hidden = ended || !(filter.search || filter.state);
+    $("#search-ended").href = urlWith({ status: "ended", cause: "", page: 0 });
     let empty = "No workers yet. They appear here when the application enlists them.";
-    if (filter.state) empty = 'No living worker matches. States are searched as compact JSON, such as "customer":"Ada".';
+    if (filter.state) empty = `No ${ended ? "ended" : "living"} worker matches. States are searched as compact JSON, such as "customer":"Ada".`;
     else if (filter.status || filter.cause) empty = "No worker matches this filter.";
     else if (filter.search) empty = `No name contains “${filter.search}”. ${retention(kind)}`;
     write($("#empty"), total ? "" : empty);
@@ -105,15 +109,14 @@ export function workerList(kindName, refresh) {
   /** Such as: 12 failing workers matching “eu”. */
   function description() {
     const { kind, filter, ended, total } = shown;
-    const status = ended ? "ended" : filter.status;
-    const workers = CLAUSES[status] ? `${count(total, nounOf(kind))} ${CLAUSES[status]}` : count(total, `${status} ${nounOf(kind)}`.trim());
-    const texts = (filter.search && ` matching “${filter.search}”`) + (filter.state && ` whose state contains “${filter.state}”`);
-    return workers + (filter.cause && !ended ? " with this cause" : "") + texts;
+    return workersIn(kind, ended ? "ended" : filter.status, total) + matching(filter);
   }
 
-  function updateRow(row, { name, state, job }) {
+  function updateRow(row, { name, state, job, enlistedAt }) {
+    row.dataset.enlistedAt = enlistedAt;
     $("a", row).href = workerUrl(kindName, name);
     write($("a", row), name);
+    $("input", row).ariaLabel = `Select ${name}`;
     write($("code", row), job?.schedule ?? summary(state));
   }
 
@@ -121,7 +124,6 @@ export function workerList(kindName, refresh) {
     const next = nextTurn(worker, shown.kind);
     const hasFailed = worker.failures > 0 || hasSkipped(worker);
     updateRow(row, worker);
-    $("input", row).ariaLabel = `Select ${worker.name}`;
     row.classList.toggle("failing", hasFailed);
     write($(".host", row), worker.instance);
     write($(".next span", row), next.text, next.tone);
@@ -138,27 +140,44 @@ export function workerList(kindName, refresh) {
   }
 
   function showSelection() {
-    const rows = $$("#living tbody tr");
+    const rows = $$("#list tbody tr");
     const here = rows.filter((row) => selected.has(row.dataset.name)).length;
     for (const row of rows) $("input", row).checked = selected.has(row.dataset.name);
-    $("#all").checked = here > 0 && here === rows.length;
-    $("#all").indeterminate = here > 0 && here < rows.length;
+    for (const all of $$("#list thead input")) {
+      all.checked = here > 0 && here === rows.length;
+      all.indeterminate = here > 0 && here < rows.length;
+    }
     const elsewhere = selected.size > here ? `, ${number(selected.size - here)} not on this page` : "";
     write($("#selected"), selected.size ? `${number(selected.size)} selected${elsewhere}` : "");
     $("#clear").hidden = !selected.size;
-    showActions(shown.kind, selected.size ? selectedWorkers() : !shown.ended && matchingWorkers(), refresh);
+    showActions(shown.kind, !shown.ended && (selected.size ? selectedWorkers() : matchingWorkers()), refresh);
+    showErase();
+  }
+
+  function showErase() {
+    const { kind, filter, total } = shown;
+    const button = $("#erase");
+    button.hidden = kind.recurring;
+    write(button, selected.size ? "Erase selected" : Object.values(filter).some(Boolean) ? "Erase all matching" : "Erase all");
+    // Without a status, ended workers can match even if the list is empty
+    enable(button, selected.size > 0 || !filter.status || (total > 0 && !FLEETING.includes(filter.status)));
+    button.onclick = () => isEnabled(button) && (selected.size ? eraseSelected(kind, selectedWorkers()) : eraseMatching(kind, filter)).then(refresh);
   }
 
   function selectedWorkers() {
-    const names = [...selected];
-    const { until } = shown;
+    const names = [...selected.keys()];
+    const { until, ended } = shown;
     const bodies = [];
     for (let from = 0; from < names.length; from += MAX_NAMES) bodies.push({ names: names.slice(from, from + MAX_NAMES) });
     return {
       label: (verb) => `${verb} selected`,
-      description: count(names.length, `selected ${nounOf(shown.kind)}`),
+      description: count(names.length, `selected ${ended ? "ended " : ""}${nounOf(shown.kind)}`),
       gaveUp: shown.filter.status === "gave-up",
       bodies,
+      // A living worker can have the name of a listed ended one, so each ended worker needs its own limit
+      erasures: ended ? names.map((name) => [{ names: [name] }, selected.get(name)]) : bodies.map((body) => [body, until]),
+      ended,
+      total: names.length,
       guard: () => ({ until }),
       terminated: () => names.forEach((name) => selected.delete(name)),
     };
@@ -171,8 +190,7 @@ export function workerList(kindName, refresh) {
       label: (verb) => `${verb} all ${number(total)}${conditions.length ? " matching" : ""}`,
       description: (conditions.length ? "" : "all ") + description(),
       bodies: [conditions.length ? Object.fromEntries(conditions) : { all: true }],
-      // Other workers run or have messages by the time of the call
-      allows: (action) => total > 0 && !(action === "terminate" && ["running", "has-messages"].includes(filter.status)),
+      allows: (action) => total > 0 && !(action === "terminate" && FLEETING.includes(filter.status)),
       alwaysAsks: true,
       gaveUp: filter.status === "gave-up",
       // While the dialog is open, workers enlist and states change. An outage that begins then must not end all workers
@@ -196,9 +214,10 @@ export function workerList(kindName, refresh) {
     if (!link.closest("#filters")) $("#list").focus({ preventScroll: true });
     showUrl();
   };
-  $("#living").onchange = ({ target }) => {
-    for (const row of target.id === "all" ? $$("#living tbody tr") : [target.closest("tr")]) {
-      selected[target.checked ? "add" : "delete"](row.dataset.name);
+  $("#living").onchange = $("#ended").onchange = ({ target }) => {
+    for (const row of target.closest("thead") ? $$("#list tbody tr") : [target.closest("tr")]) {
+      if (target.checked) selected.set(row.dataset.name, row.dataset.enlistedAt);
+      else selected.delete(row.dataset.name);
     }
     showSelection();
   };
@@ -214,7 +233,9 @@ export function workerList(kindName, refresh) {
   };
   $("[role=search]").oninput = () => {
     clearTimeout(debounce);
-    debounce = setTimeout(() => go({ search: $("#search").value, state: $("#search-state").value, page: 0 }, "replaceState"), DEBOUNCE_MILLIS);
+    const [search, state] = [$("#search").value, $("#search-state").value];
+    const millis = state && view().status === "ended" ? ENDED_STATES_DEBOUNCE_MILLIS : DEBOUNCE_MILLIS;
+    debounce = setTimeout(() => go({ search, state, page: 0 }, "replaceState"), millis);
   };
   $("[role=search]").onsubmit = (event) => event.preventDefault();
   for (const [button, step] of [[$("#previous"), -1], [$("#next"), 1]]) {
@@ -230,7 +251,7 @@ export function workerList(kindName, refresh) {
   };
   addEventListener("popstate", showUrl);
   showSearch();
-  $("#summary").append($("#actions"));
+  $("#summary").append($("#actions"), $("#erase"));
 
   return async (kind) => {
     const asked = view();

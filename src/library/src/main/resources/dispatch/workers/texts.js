@@ -3,6 +3,10 @@ import { now } from "./api.js";
 
 /** A worker is late or stuck only after this margin, which a busy instance can need. */
 export const MARGIN_MILLIS = 5_000;
+/** The API counts no more ended workers. */
+export const MAX_ENDED = 10_000;
+/** The statuses that are not adjectives. */
+const CLAUSES = { "gave-up": "that gave up", "has-messages": "with messages", unscheduled: "without a next turn" };
 const UNITS = [["d", 86_400_000], ["h", 3_600_000], ["min", 60_000], ["s", 1_000]];
 
 export const number = (value) => value.toLocaleString("en");
@@ -33,6 +37,14 @@ export const capital = (text) => text[0].toUpperCase() + text.slice(1).toLowerCa
 export const shortened = (text) => (text.length > 300 ? `${text.slice(0, 300)}…` : text);
 
 export const nounOf = (kind) => (kind.recurring ? "job" : "worker");
+
+/** Such as: 12 failing workers. */
+export const workersIn = (kind, status, total) =>
+  CLAUSES[status] ? `${count(total, nounOf(kind))} ${CLAUSES[status]}` : count(total, `${status} ${nounOf(kind)}`.trim());
+
+/** The rest of a filter, to follow {@link workersIn}. Such as: matching “eu”. */
+export const matching = ({ cause, search, state }) =>
+  (cause && " with this cause") + (search && ` matching “${search}”`) + (state && ` whose state contains “${state}”`);
 
 /** The number of a kind's workers with a status; undefined if the API does not count them. */
 export const workersWith = (kind, status) => kind[status === "gave-up" ? "gaveUp" : status || "workers"];

@@ -1,18 +1,19 @@
 // The page of a worker, living or ended
-import { perform, showActions } from "./actions.js";
-import { get, kindUrl, pathOf, post } from "./api.js";
+import { showActions } from "./actions.js";
+import { findWorker, kindUrl } from "./api.js";
 import { $, reconcile, write } from "./dom.js";
 import { stateEditor } from "./editor.js";
+import { eraseWorker } from "./erase.js";
 import { messageList } from "./messages.js";
 import { TONES, capital, clock, count, duration, end, hasSkipped, lastOutcome, nextTurn, number, past, retention, time, withMessageFailure } from "./texts.js";
 
 export function workerPage(kindName, name, refresh) {
-  const showState = stateEditor(kindName, name, refresh);
+  const editor = stateEditor(kindName, name, refresh);
   const loadMailbox = messageList("messages", kindName, name, refresh);
   const loadDeadLetters = messageList("dead-letters", kindName, name, refresh);
 
   function show(kind, worker) {
-    const isEditing = showState(worker);
+    const isEditing = editor.show(worker);
     $("#worker").hidden = !worker && !isEditing;
     write($("#missing"), worker ? "" : `There is no such worker in ${kindName}. ${retention(kind)}`);
     write($("#status"), ...status(kind, worker));
@@ -27,6 +28,10 @@ export function workerPage(kindName, name, refresh) {
     }, refresh);
     // Also without a worker, because dead letters and idempotency keys can outlive it
     $("#erase").hidden = kind.recurring;
+    $("#erase").onclick = () => eraseWorker(kind, name, worker, (namesake) => {
+      editor.discard();
+      show(kind, withMessageFailure(namesake)); // the refresh may be slow, or fail
+    }).then(refresh);
     if (!worker) return;
     $("#state-card").hidden = kind.recurring;
     showDetails(kind, worker);
@@ -49,19 +54,9 @@ export function workerPage(kindName, name, refresh) {
   }
 
   $("#erase").before($("#actions"));
-  $("#erase").onclick = () => perform({
-    verb: "Erase",
-    description: `“${name}”`,
-    consequence: "This ends the worker, and deletes its state, attempts, messages, dead letters and idempotency keys. Logs, backups and the messages that it has sent stay. This cannot be undone.",
-    subjects: "data",
-    send: () => post(`${pathOf(kindName)}/erase`, { name }).then(() => [`Erased “${name}”.`, ""]),
-  }).then(refresh);
   $("#worker").after($("#dead-letters")); // not inside, because dead letters can outlive their worker
-  const path = pathOf(kindName, name);
   return async (kind) => {
-    const worker = await get(`${path}${path.includes("?") ? "&" : "?"}ended=true`).catch((problem) => {
-      if (problem.status !== 404) throw problem;
-    });
+    const worker = await findWorker(kindName, name);
     const [showMailbox, showDeadLetters] = await Promise.all([loadMailbox(kind, !worker?.messages), loadDeadLetters(kind, kind.recurring)]);
     return () => {
       show(kind, withMessageFailure(worker));

@@ -649,9 +649,8 @@ class ConsoleBrowserTests {
             browser.awaitText("#empty", "No living worker matches");
             assertThat(devices.stream().map(Status::name)).containsExactly("Ada");
 
-            browser.click("#filters [data-status=ended]");
-            browser.awaitText("#ended", "Dan");
-            browser.find("#search-state:disabled:placeholder-shown");
+            browser.click("#search-ended");
+            browser.awaitText("#matching", "3 ended workers whose state contains “köln+1”");
             assertFitsAPhone(browser);
         }
     }
@@ -715,6 +714,8 @@ class ConsoleBrowserTests {
 
             browser.show(CONSOLE + "/workers/recurring/audit").awaitText("#status", "Last run failed");
             assertThat(browser.shows("#edit, #erase, [data-action=terminate]")).isFalse();
+            browser.show(CONSOLE + "/workers/recurring").awaitText("#matching", "job");
+            assertThat(browser.shows("#erase")).isFalse();
         }
     }
 
@@ -824,14 +825,22 @@ class ConsoleBrowserTests {
         enlist("a/b", "Gus");
         devices.terminate("Gus");
         try (Browser browser = open("/workers/devices/?name=a/b")) {
-            browser.click("#erase:not([hidden])");
-            browser.awaitText("#question", "Erase “a/b”?");
+            browser.click("#edit");
+            replaceInDraft(browser, "10.0.0.1", "10.0.0.2");
+            askToErase(browser, "Erase “a/b”?");
             browser.click("dialog [autofocus]");
             assertThat(devices.find("a/b")).isPresent();
-            browser.click("#erase");
-            browser.click("#confirm");
-            browser.awaitText("#outcome", "Erased “a/b”.");
+            askToErase(browser, "Erase “a/b”?");
+            confirm(browser, "Erased “a/b”.");
             browser.awaitText("#missing", "There is no such worker");
+            assertThat(browser.shows("#worker")).isFalse();
+            assertThat(browser.run("""
+                    const mayLeave = dispatchEvent(new Event("beforeunload", { cancelable: true }));
+                    return [mayLeave, document.querySelector("#draft").value, document.querySelector("#state").textContent];
+                    """)).isEqualTo(List.of(true, "", ""));
+
+            askToErase(browser, "Erase “a/b”?");
+            confirm(browser, "Nothing was kept under the name “a/b”.");
 
             browser.show(CONSOLE + "/workers/devices/Gus").awaitText("#status", "Terminated");
             assertFitsAPhone(browser);
@@ -839,6 +848,58 @@ class ConsoleBrowserTests {
             browser.click("#confirm");
             browser.awaitText("#missing", "There is no such worker");
             assertThat(Stream.of("a/b", "Gus").map(devices::findEnded)).allMatch(Optional::isEmpty);
+        }
+    }
+
+    @Test
+    void eraseSparesANamesakeThatEnlistsWhileItsDialogIsOpen() {
+        try (Browser browser = open("/workers/devices/Hal")) {
+            browser.run("const { now } = Date; Date.now = () => now() + 1000"); // too little for the page to notice
+            askToErase(browser, "Erase “Hal”?");
+            enlist("Hal");
+            confirm(browser, "A new worker has taken the name “Hal”");
+
+            askToErase(browser, "Erase “Hal”?");
+            devices.terminate("Hal");
+            enlist("Hal");
+            confirm(browser, "A new worker has taken the name “Hal”");
+
+            devices.terminate("Hal");
+            enlist("Hal");
+            browser.show(CONSOLE + "/workers/devices?status=ended&search=Hal").click("#ended [data-name=Hal] input");
+            askToErase(browser, "Erase 1 selected ended worker?");
+            confirm(browser, "Skipped 1");
+            assertThat(devices.find("Hal")).isPresent();
+        }
+    }
+
+    @Test
+    void listErasesLivingAndEndedWorkers() {
+        Device wanted = new Device("c7", 0);
+        List<String> names = List.of("m1", "m2", "m3", "m4", "m5");
+        names.forEach(name -> devices.enlist(name, wanted));
+        Stream.of("m3", "m4", "m5").forEach(devices::terminate);
+        enlist("Ada");
+        try (Browser browser = open("/workers/devices?state=%22address%22:%22c7%22")) {
+            browser.click("[data-name=m1] input");
+            askToErase(browser, "Erase 1 selected worker?");
+            confirm(browser, "Erased the data of 1 worker.");
+
+            askToErase(browser, "Erase 1 living and 3 ended workers whose state contains “\"address\":\"c7\"”?");
+            devices.put("Ada", wanted);
+            confirm(browser, "2 living workers match by now. Nothing was changed.");
+
+            devices.put("Ada", HEALTHY);
+            askToErase(browser, "Erase 1 living and 3 ended workers");
+            devices.enlist("late", wanted);
+            devices.terminate("late");
+            confirm(browser, "Erased the data of 4 workers.");
+            assertThat(names).allMatch(name -> devices.findEnded(name).isEmpty());
+
+            browser.awaitText("#empty", "No living worker matches");
+            askToErase(browser, "Erase 0 living and 1 ended worker");
+            confirm(browser, "Erased the data of 1 worker.");
+            assertThat(devices.stream().map(Status::name)).containsExactly("Ada");
         }
     }
 
@@ -980,6 +1041,16 @@ class ConsoleBrowserTests {
         browser.find("[data-name=devices]");
         assertThat(browser.run("return location.pathname + location.search + location.hash"))
                 .isEqualTo(address);
+    }
+
+    private static void askToErase(Browser browser, String question) {
+        browser.click("#erase:not([hidden])");
+        browser.awaitText("#question", question);
+    }
+
+    private static void confirm(Browser browser, String outcome) {
+        browser.click("#confirm");
+        browser.awaitText("#outcome", outcome);
     }
 
     private static void replaceInDraft(Browser browser, String before, String after) {
