@@ -1,7 +1,5 @@
 package dev.dispatch.bench;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 import dev.dispatch.bench.cluster.Http;
 import dev.dispatch.bench.cluster.Node;
 import java.net.http.HttpRequest;
@@ -10,10 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Times the operations of {@code Workers} and of the console's API, with more and more workers. */
 final class OperationsScenario extends Scenario {
-    private static final List<Size> SIZES = List.of(new Size(300), new Size(3_000), new Size(100_000), new Size(1_000_000));
+    private static final List<Size> SIZES =
+            List.of(new Size(300), new Size(3_000), new Size(100_000), new Size(1_000_000));
 
     /** Up to so many workers have large states. Two instances hold them, so that the states must travel. */
     private static final int MAX_LARGE = 5_000;
@@ -49,9 +50,14 @@ final class OperationsScenario extends Scenario {
         super(
                 "operations",
                 "A cold web application on a new SQLite file, with sleeping workers. Up to 5,000 workers have states of 60 KB, on two instances. More have small states, on one instance.",
-                List.of(new Column("seconds", "took s", 3), new Column("cpu", "CPU s", 2), new Column("allocated", "allocated MB", 1), new Column("answered", "answered", 0), new Column("refused", "refused", 0)),
+                List.of(
+                        new Column("seconds", "took s", 3),
+                        new Column("cpu", "CPU s", 2),
+                        new Column("allocated", "allocated MB", 1),
+                        new Column("answered", "answered", 0),
+                        new Column("refused", "refused", 0)),
                 "Processor time and allocation are those of the instance that is asked. Processor time includes the JIT compilers. A change of all workers runs once.",
-"Crowd: so many threads repeat countByField for 15 s. The time is how late the turns of another kind are at the median.",
+                "Crowd: so many threads repeat countByField for 15 s. The time is how late the turns of another kind are at the median.",
                 "Cron: all workers of another kind are due at once. The time is that until the last turn begins.");
     }
 
@@ -62,7 +68,8 @@ final class OperationsScenario extends Scenario {
             context.workers().builds(context.project()).forEach((build, classPath) -> {
                 ScaleInstance instance = ScaleInstance.withEmptyStore(context, classPath);
                 rows.addAll(context.attemptAll(labels("start", size, build), () -> {
-                    try (Node node = instance.start(SETTING); Node _ = size.heroes() <= MAX_LARGE ? instance.start(1, SETTING) : null) {
+                    try (Node node = instance.start(SETTING);
+                            Node _ = size.heroes() <= MAX_LARGE ? instance.start(1, SETTING) : null) {
                         return new Run(instance, node, size, build).rows();
                     }
                 }));
@@ -80,10 +87,10 @@ final class OperationsScenario extends Scenario {
         List<Row> rows() {
             List<Row> rows = new ArrayList<>();
             if (size.heroes() > MAX_LARGE) {
-rows.add(once("enlist", post("/items?from=0&asleep=true&count=" + size.heroes(), "")));
-} else {
-enlistLarge();
-}
+                rows.add(once("enlist", post("/items?from=0&asleep=true&count=" + size.heroes(), "")));
+            } else {
+                enlistLarge();
+            }
             REPEATED_CALLS.forEach(name -> rows.add(repeated(name, call(name))));
             CONSOLE_QUERIES.forEach(path -> rows.add(repeated("GET " + path, Http.get(node.uri(path)))));
             if (size.heroes() > MAX_LARGE) {
@@ -102,7 +109,11 @@ enlistLarge();
         private void enlistLarge() {
             for (long from = 0; from < size.heroes(); from += ENLISTED_LARGE) {
                 long count = Math.min(ENLISTED_LARGE, size.heroes() - from);
-                instance.context().http().send(post("/items?asleep=true&from=%d&count=%d&bytes=%d".formatted(from, count, LARGE_BYTES), ""));
+                instance.context()
+                        .http()
+                        .send(post(
+                                "/items?asleep=true&from=%d&count=%d&bytes=%d".formatted(from, count, LARGE_BYTES),
+                                ""));
             }
         }
 
@@ -116,7 +127,8 @@ enlistLarge();
         }
 
         private Measurements crowd(int callers) {
-            JsonNode crowd = JsonMapper.shared().readTree(instance.context().http().send(post("/crowd?callers=" + callers, "")));
+            JsonNode crowd =
+                    JsonMapper.shared().readTree(instance.context().http().send(post("/crowd?callers=" + callers, "")));
             return new Measurements()
                     .with("seconds", crowd.get("lateSeconds").asDouble())
                     .with("answered", crowd.get("answered").asDouble())

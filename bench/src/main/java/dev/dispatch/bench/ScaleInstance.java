@@ -45,7 +45,12 @@ record ScaleInstance(BenchContext context, String jars, Path store) {
                 "--logging.level.dev.dispatch=error")); // each dead letter has a line
         arguments.addAll(List.of(settings));
         ProcessBuilder process = WebApplication.process(context, jars, List.of(), "ScaleApplication", arguments, index);
-        Node node = Node.start("scale", Machine.LOOPBACK, Ports.http(index), process, store.resolveSibling(index == 0 ? "scale.log" : "scale-" + index + ".log"));
+        Node node = Node.start(
+                "scale",
+                Machine.LOOPBACK,
+                Ports.http(index),
+                process,
+                store.resolveSibling(index == 0 ? "scale.log" : "scale-" + index + ".log"));
         try {
             Wait.until("the application has started", LIMIT, () -> {
                 node.requireAlive();

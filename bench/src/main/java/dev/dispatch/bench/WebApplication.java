@@ -53,7 +53,13 @@ final class WebApplication {
     }
 
     /** The same for one of several instances, counted from 0. */
-    static ProcessBuilder process(BenchContext context, String jars, List<String> jvmOptions, String mainClass, List<String> arguments, int node) {
+    static ProcessBuilder process(
+            BenchContext context,
+            String jars,
+            List<String> jvmOptions,
+            String mainClass,
+            List<String> arguments,
+            int node) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(context.centerOptions().options());

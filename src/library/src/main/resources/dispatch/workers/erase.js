@@ -1,6 +1,6 @@
 // Erases one worker, the selected ones, or all that match, and says what came of it
 import { perform, prepare } from "./actions.js";
-import { Problem, findWorker, get, pathOf, post, queryOf } from "./api.js";
+import { findWorker, get, pathOf, post, queryOf } from "./api.js";
 import { MAX_ENDED, count, matching, number, workersIn } from "./texts.js";
 
 /** The store keeps an ended worker at least this long, even if the lists no longer show it. */
@@ -15,7 +15,7 @@ async function survey(kind, filter) {
 }
 
 /** Spares the workers that have enlisted after `until`. Returns the number of names under which something was kept. */
-const erase = async (kind, body, until) => (await post(`${pathOf(kind.name)}/erase${queryOf({ until })}`, body)).workers;
+const erase = async (kind, body, until, atMost) => (await post(`${pathOf(kind.name)}/erase${queryOf({ until, atMost })}`, body)).workers;
 
 const effectOnMany = (someLive) => `This deletes their states, ${DATA}.${someLive ? " Living workers end." : ""}`;
 
@@ -41,14 +41,15 @@ export const eraseWorker = (kind, name, worker, erased) => prepare(async () => {
   };
 });
 
-export const eraseSelected = (kind, { description, erasures, ended, total, terminated }) => perform({
+export const eraseSelected = (kind, { description, bodies, guard, ended, total, terminated }) => perform({
   verb: "Erase",
   description,
   consequence: `${effectOnMany(!ended)} ${LIMITS}`,
   subjects: "workers",
   async send() {
     let erased = 0;
-    for (const [body, until] of erasures) erased += await erase(kind, body, until);
+    // A living worker can have the name of a listed ended one
+    for (const body of bodies) erased += await erase(kind, ended ? { ...body, status: "ended" } : body, guard().until);
     terminated();
     return outcome(erased, erased < total ? `Skipped ${number(total - erased)}: nothing was kept, or a new worker has taken the name.` : "");
   },
@@ -80,9 +81,8 @@ export const eraseMatching = (kind, filter) => prepare(async () => {
     subjects: "workers",
     async send() {
       // While the dialog is open, states change. An outage that begins then must not erase all workers
-      const { total } = living && (status || cause || state) ? await survey(kind, filter) : living;
-      if (total > living.total) throw new Problem(409, `${number(total)} living workers match by now. Nothing was changed.`);
-      const erased = await erase(kind, conditions.length ? Object.fromEntries(conditions) : { all: true }, (living || ended).until);
+      const atMost = living && (status || cause || state) ? String(living.total) : "";
+      const erased = await erase(kind, conditions.length ? Object.fromEntries(conditions) : { all: true }, (living || ended).until, atMost);
       return outcome(erased, erased ? "" : "Nothing that matches was kept.");
     },
   };

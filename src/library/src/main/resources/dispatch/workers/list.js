@@ -29,8 +29,7 @@ function showSearch() {
 }
 
 export function workerList(kindName, refresh) {
-  /** The selected names, each with the time at which its worker has enlisted. */
-  const selected = new Map();
+  const selected = new Set();
   // Actions apply to the filter whose result is on the page, not to one that is still being typed or loaded
   let shown = {};
   let debounce;
@@ -112,8 +111,7 @@ export function workerList(kindName, refresh) {
     return workersIn(kind, ended ? "ended" : filter.status, total) + matching(filter);
   }
 
-  function updateRow(row, { name, state, job, enlistedAt }) {
-    row.dataset.enlistedAt = enlistedAt;
+  function updateRow(row, { name, state, job }) {
     $("a", row).href = workerUrl(kindName, name);
     write($("a", row), name);
     $("input", row).ariaLabel = `Select ${name}`;
@@ -165,7 +163,7 @@ export function workerList(kindName, refresh) {
   }
 
   function selectedWorkers() {
-    const names = [...selected.keys()];
+    const names = [...selected];
     const { until, ended } = shown;
     const bodies = [];
     for (let from = 0; from < names.length; from += MAX_NAMES) bodies.push({ names: names.slice(from, from + MAX_NAMES) });
@@ -174,8 +172,6 @@ export function workerList(kindName, refresh) {
       description: count(names.length, `selected ${ended ? "ended " : ""}${nounOf(shown.kind)}`),
       gaveUp: shown.filter.status === "gave-up",
       bodies,
-      // A living worker can have the name of a listed ended one, so each ended worker needs its own limit
-      erasures: ended ? names.map((name) => [{ names: [name] }, selected.get(name)]) : bodies.map((body) => [body, until]),
       ended,
       total: names.length,
       guard: () => ({ until }),
@@ -216,8 +212,7 @@ export function workerList(kindName, refresh) {
   };
   $("#living").onchange = $("#ended").onchange = ({ target }) => {
     for (const row of target.closest("thead") ? $$("#list tbody tr") : [target.closest("tr")]) {
-      if (target.checked) selected.set(row.dataset.name, row.dataset.enlistedAt);
-      else selected.delete(row.dataset.name);
+      selected[target.checked ? "add" : "delete"](row.dataset.name);
     }
     showSelection();
   };

@@ -1,29 +1,29 @@
 package dev.dispatch.bench.footprint;
 
 import com.sun.management.ThreadMXBean;
-import java.lang.management.ManagementFactory;
-import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.LongAdder;
-import dev.dispatch.worker.WorkersUnavailableException;
-import org.springframework.web.bind.annotation.GetMapping;
 import dev.dispatch.bench.footprint.ScaleApplication.Item;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.WorkerQuery;
 import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
@@ -75,8 +75,8 @@ public class Operations {
     private final Alarms rings;
 
     Operations(Workers<Item> items, Workers<Alarm> alarms, Alarms rings, Workers<Probe> probes, Probes lateness) {
-this.probes = probes;
-this.lateness = lateness;
+        this.probes = probes;
+        this.lateness = lateness;
         this.items = items;
         this.alarms = alarms;
         this.rings = rings;
@@ -125,20 +125,23 @@ this.lateness = lateness;
     Crowd crowd(@RequestParam("callers") int callers) {
         LongAdder answered = new LongAdder();
         LongAdder refused = new LongAdder();
-        probes.enlist(IntStream.range(0, 20).boxed().collect(Collectors.toMap(number -> "probe-" + number, _ -> new Probe())));
+        probes.enlist(IntStream.range(0, 20)
+                .boxed()
+                .collect(Collectors.toMap(number -> "probe-" + number, _ -> new Probe())));
         lateness.millis.clear();
         Instant end = Instant.now().plusSeconds(15);
         try (ExecutorService threads = Executors.newFixedThreadPool(callers)) {
-            IntStream.range(0, callers).forEach(_ -> threads.execute(() -> {
-                while (Instant.now().isBefore(end)) {
-                    try {
-                        items.count(WorkerQuery.all().where("turns", 0));
-                        answered.increment();
-                    } catch (WorkersUnavailableException _) {
-                        refused.increment();
-                    }
-                }
-            }));
+            IntStream.range(0, callers)
+                    .forEach(_ -> threads.execute(() -> {
+                        while (Instant.now().isBefore(end)) {
+                            try {
+                                items.count(WorkerQuery.all().where("turns", 0));
+                                answered.increment();
+                            } catch (WorkersUnavailableException _) {
+                                refused.increment();
+                            }
+                        }
+                    }));
         }
         List<Long> late = lateness.millis.stream().sorted().toList();
         probes.terminateAll(WorkerQuery.all());

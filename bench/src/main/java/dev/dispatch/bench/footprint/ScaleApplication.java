@@ -37,7 +37,12 @@ public class ScaleApplication {
     private static final int LETTERS_PER_WORKER = 3;
 
     /** A worker that repeats every 4 s, or sleeps until a time. */
-    public record Item(long turns, @Nullable Instant wakeAt, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String text) {
+    public record Item(
+            long turns,
+            @Nullable Instant wakeAt,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String text) {
         Item next() {
             return new Item(turns + 1, wakeAt, text);
         }
@@ -116,8 +121,12 @@ public class ScaleApplication {
     /** Enlists workers with one call. */
     @PostMapping("/items")
     long enlist(
-            @RequestParam("from") int from, @RequestParam("count") int count, @RequestParam("asleep") boolean asleep, @RequestParam(name = "bytes", defaultValue = "0") int bytes) {
-        Item item = new Item(0, asleep ? Instant.now().plus(Duration.ofDays(14)) : null, bytes == 0 ? null : "x".repeat(bytes));
+            @RequestParam("from") int from,
+            @RequestParam("count") int count,
+            @RequestParam("asleep") boolean asleep,
+            @RequestParam(name = "bytes", defaultValue = "0") int bytes) {
+        Item item = new Item(
+                0, asleep ? Instant.now().plus(Duration.ofDays(14)) : null, bytes == 0 ? null : "x".repeat(bytes));
         Map<String, Item> states = new HashMap<>();
         for (int number = from; number < from + count; number++) {
             states.put("item-" + number, item);

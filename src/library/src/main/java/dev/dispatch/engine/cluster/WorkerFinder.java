@@ -99,7 +99,7 @@ public record WorkerFinder(String kind, RosterClient client, QueryGate gate) {
         List<Hit> samples = last < 0
                 ? List.of()
                 : hits(ask(keys, search.taking(Integer.MAX_VALUE, Detail.SAMPLE)))
-                        .sorted(search.order()::compare)
+                        .sorted(search.order())
                         .toList();
         for (last = Math.min(last, samples.size() - 1); last >= 0; last -= margin) {
             Search rest = search.startingAfter(samples.get(last));
@@ -124,7 +124,7 @@ public record WorkerFinder(String kind, RosterClient client, QueryGate gate) {
             total -= names.size() - found.size();
         }
         // The keys may have changed too
-        page.sort(search.order()::compare);
+        page.sort(search.order());
         return new Page(new Result(0, 0, page).workers().toList(), total);
     }
 

@@ -81,8 +81,7 @@ record ActionsController(KindLookup kinds) {
 
     ServerResponse applyAction(ServerRequest request) throws IOException {
         Map<String, String> guards = Http.parameters(request, "atMost", "until");
-        int atMost = Http.number(guards, "atMost", UNLIMITED);
-        Assert.isTrue(atMost >= 0, "atMost must be 0 or more, not " + atMost);
+        int atMost = atMost(guards);
         KindClient<?> kind = kinds.of(request);
         Selection selection =
                 QueryParameters.selection(Http.body(request, MAX_BODY_BYTES)).until(Http.until(guards.get("until")));
@@ -99,10 +98,7 @@ record ActionsController(KindLookup kinds) {
         Selection selection = finder.forChange(asked);
         if (atMost != UNLIMITED) {
             selection = selection.named(finder.names(selection, Which.LIVING));
-            int matches = selection.names().list().size();
-            if (matches > atMost) {
-                throw new ResponseStatusException(HttpStatus.CONFLICT, matches + " match by now. Nothing was changed");
-            }
+            requireAtMost(selection.names().list().size(), atMost);
         }
         // Counted first, because the turns change which workers match. A selection has only one condition, so this
         // count can be too high
@@ -112,6 +108,18 @@ record ActionsController(KindLookup kinds) {
         long selected = paused == 0 ? 0 : finder.count(selection);
         int changed = change(request, kind, action, selection, AuditLog.describe(asked));
         return new Outcome(changed, Math.clamp(selected - changed, 0, (int) paused));
+    }
+
+    private static int atMost(Map<String, String> guards) {
+        int atMost = Http.number(guards, "atMost", UNLIMITED);
+        Assert.isTrue(atMost >= 0, "atMost must be 0 or more, not " + atMost);
+        return atMost;
+    }
+
+    private static void requireAtMost(long matches, int atMost) {
+        if (matches > atMost) {
+            throw new ResponseStatusException(HttpStatus.CONFLICT, matches + " match by now. Nothing was changed");
+        }
     }
 
     private static int change(
@@ -143,15 +151,20 @@ record ActionsController(KindLookup kinds) {
 
     /**
      * Calls {@code Workers.erase} for the body {@code {"name": "Ada"}}, and answers 204. For the body of an action, it
-     * calls {@code eraseAll}, and answers under how many names something was kept.
+     * calls {@code eraseAll}, and answers under how many names something was kept. {@code atMost} counts only the
+     * living workers, and {@code names} may come with the status {@code ended}.
      */
     ServerResponse erase(ServerRequest request) throws IOException {
-        long until = Http.until(Http.parameters(request, "until").get("until"));
+        Map<String, String> guards = Http.parameters(request, "atMost", "until");
+        long until = Http.until(guards.get("until"));
         KindClient<?> kind = kinds.of(request);
         JsonNode body = Http.body(request, MAX_BODY_BYTES);
         boolean isSingle = body.size() == 1 && body.path("name").isString();
         Selection selection =
                 isSingle ? QueryParameters.selection(QueryParameters.texts(body)) : QueryParameters.selection(body);
+        if (guards.containsKey("atMost")) {
+            requireAtMost(kind.finder().count(selection.until(until)), atMost(guards));
+        }
         String subject = kind.kind().name() + ": " + AuditLog.describeErased(selection);
         try {
             long erased = kind.eraseAll(selection, until);

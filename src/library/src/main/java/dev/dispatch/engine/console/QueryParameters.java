@@ -84,13 +84,16 @@ final class QueryParameters {
     /** Reads {@code name}, {@code prefix} and {@code search}. */
     static NameFilter names(Map<String, String> parameters) {
         NameFilter names = NameFilter.ALL;
-        if (parameters.get("name") instanceof String name) {
+        String name = parameters.get("name");
+        if (name != null) {
             names = names.among(List.of(WorkerName.requireUnchanged(name)));
         }
-        if (parameters.get("prefix") instanceof String prefix) {
+        String prefix = parameters.get("prefix");
+        if (prefix != null) {
             names = names.startingWith(prefix);
         }
-        if (parameters.get("search") instanceof String search) {
+        String search = parameters.get("search");
+        if (search != null) {
             Assert.isTrue(
                     WorkerName.withSpaces(search).codePoints().count() <= WorkerName.MAX_LENGTH,
                     "search must have at most " + WorkerName.MAX_LENGTH + " characters");
@@ -111,14 +114,16 @@ final class QueryParameters {
     /** Reads the body of an action, which {@link ActionsController} explains. */
     static Selection selection(JsonNode body) {
         JsonNode names = body.path("names");
-        if (body.size() == 1 && names.isArray()) {
+        if (names.isArray()
+                && body.size() == (body.path("status").stringValue("").equals("ended") ? 2 : 1)) {
             Assert.isTrue(
                     names.size() <= Paging.MAX_SIZE && names.valueStream().allMatch(JsonNode::isString),
                     "'names' must be at most " + Paging.MAX_SIZE + " strings");
-            return Selection.ALL.named(names.valueStream()
-                    .map(JsonNode::stringValue)
-                    .map(WorkerName::requireUnchanged)
-                    .toList());
+            return selection(texts(body))
+                    .named(names.valueStream()
+                            .map(JsonNode::stringValue)
+                            .map(WorkerName::requireUnchanged)
+                            .toList());
         }
         boolean hasFilters = !body.propertyNames().isEmpty()
                 && FILTERS.containsAll(body.propertyNames())

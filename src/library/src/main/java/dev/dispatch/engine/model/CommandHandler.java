@@ -4,7 +4,6 @@ import dev.dispatch.engine.model.WorkerLifecycle.Event;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.NameIndex;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.WorkerEntry;
@@ -17,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -284,8 +284,8 @@ public final class CommandHandler {
             erase.followUps().forEach(id -> population.processed.record(id, 1));
             // A namesake may have enlisted since the caller has looked
             Set<String> names = new LinkedHashSet<>(erase.names());
-            names.removeIf(name -> workers.snapshotOf(name) instanceof WorkerSnapshot living
-                    && living.enlistedAt() > erase.selection().enlistedUntil());
+            names.removeIf(name -> Stream.ofNullable(workers.snapshotOf(name))
+                    .anyMatch(living -> living.enlistedAt() > erase.selection().enlistedUntil()));
             mail.erase(erase.kind(), names, now); // first, so that no message becomes a dead letter
             new RosterSearch(workers, Selection.ALL.named(names)).slots().forEach(slot -> terminate(slot, now));
             statistics.forgetEnds(erase.selection().endedMatcher().or(ended -> names.contains(ended.name())));

@@ -46,7 +46,7 @@ final class RosterSearch {
         Order order = search.order();
         Hit after = search.after();
         boolean isSample = search.detail() == Search.Detail.SAMPLE;
-        PriorityQueue<Hit> first = new PriorityQueue<>((one, other) -> order.compare(other, one));
+        PriorityQueue<Hit> first = new PriorityQueue<>(order.reversed());
         int[] slots = selected(isSample ? SAMPLED : 1).toArray();
         if (search.limit() == 0 && after == null) {
             return new Search.Result(slots.length, 0, List.of());
@@ -63,7 +63,7 @@ final class RosterSearch {
                 first.add(hit);
             }
         }
-        List<Hit> sorted = first.stream().sorted(order::compare).toList();
+        List<Hit> sorted = first.stream().sorted(order).toList();
         int step = isSample ? Search.SAMPLE_STEP / SAMPLED : 1;
         List<Hit> hits = IntStream.rangeClosed(1, sorted.size() / step)
                 .mapToObj(place -> withDetail(sorted.get(place * step - 1), search.detail()))

@@ -177,7 +177,7 @@ public final class WorkerRoster {
                 .filter(name -> workers.find(name) != NameIndex.ABSENT
                         ? !living.contains(name)
                         : lastEndedEnlistment(name) > selection.enlistedUntil()
-                                || (mail.lastEnded(name) instanceof WorkerSnapshot end && !isSelected.test(end)))
+                                || !Stream.ofNullable(lastEnd(name)).allMatch(isSelected))
                 .toList();
     }
 

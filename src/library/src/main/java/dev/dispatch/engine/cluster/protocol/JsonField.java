@@ -91,11 +91,12 @@ public record JsonField(List<Names> path, Type type, List<Names> constants, Fiel
                         : Objects.requireNonNullElse(
                                 find(json, depth + 1, path.get(depth + 1).all()), FieldValue.NULL);
             }
-            if (!first.startsWith(".", name.length()) || !first.startsWith(name)) {
-                json.skipChildren();
-            } else if (find(json, depth, List.of(first.substring(name.length() + 1))) instanceof FieldValue found) {
+            boolean leadsOn = first.startsWith(".", name.length()) && first.startsWith(name);
+            FieldValue found = leadsOn ? find(json, depth, List.of(first.substring(name.length() + 1))) : null;
+            if (found != null) {
                 return found;
             }
+            json.skipChildren();
         }
         return isLast && !ifAbsent.equals(FieldValue.NULL) ? ifAbsent : null;
     }

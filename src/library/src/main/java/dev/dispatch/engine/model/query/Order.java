@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param field null unless the key is {@link Key#FIELD}
  * @param isDescending reverses the whole order, including the names that break ties
  */
-public record Order(Key key, @Nullable StateField field, boolean isDescending) {
+public record Order(Key key, @Nullable StateField field, boolean isDescending) implements Comparator<Hit> {
     public static final Order BY_NAME = new Order(Key.NAME, null, false);
 
     /** The order of names, and of texts in states. */
@@ -31,6 +31,7 @@ public record Order(Key key, @Nullable StateField field, boolean isDescending) {
         FIELD
     }
 
+    @Override
     public int compare(Hit one, Hit other) {
         int ascending = Long.compare(one.rank(), other.rank());
         if (ascending == 0 && field != null) {
