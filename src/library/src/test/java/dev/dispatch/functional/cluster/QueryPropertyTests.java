@@ -262,7 +262,7 @@ class QueryPropertyTests {
             return Map.of(
                     "name", (_, _) -> 0,
                     "text", comparing(row -> row.note().text(), TEXTS),
-                    "number", comparing(row -> row.note().number()));
+                    "number", Comparator.comparingInt(row -> row.note().number()));
         }
 
         @Override
