@@ -124,7 +124,11 @@ class ReleasedWorkersTests {
         "POSTGRESQL | 9ad7f5fa",
         "POSTGRESQL | a7887636",
         "POSTGRESQL | fcaee9ec",
-        "POSTGRESQL | 485ce47b"
+        "POSTGRESQL | 485ce47b",
+        "MYSQL | 485ce47b",
+        "MARIADB | 485ce47b",
+        "H2 | 485ce47b",
+        "SQLITE | 485ce47b"
     })
     void storeOpensWholeWithItsMessagesKeysAndJob(TestDatabase database, String commit) throws IOException {
         assertAccountsOpenWhole(database, commit + "/workers", (api, sql) -> {});
