@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public interface WorkerMessage<S> {
 
     /**
-     * Returns a key of 1 to 200 characters by which repeats are dropped, or null. A worker handles only one message
+     * Returns a key of 1 to 255 characters by which repeats are dropped, or null. A worker handles only one message
      * with this key. The key counts from the first success until {@code keep-keys} has passed, even if the worker ends
      * meanwhile. So a message that has failed for good can be sent again with the same key.
      *

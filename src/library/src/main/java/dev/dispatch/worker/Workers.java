@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * Enlists, finds and steers the workers of one kind, from any instance. Inject it by the type of the state, as in
  * {@code Workers<Site>}; if several kinds share that type, add {@code @Qualifier} with the name of the kind.
  *
- * <p>A name has 1 to 64 characters, and no control characters. Every method refuses a name that is not in its
+ * <p>A name has 1 to 255 characters, and no control characters. Every method refuses a name that is not in its
  * {@linkplain #normalize normal form}, so {@link Turn#name} is always the exact name that you have given.
  *
  * <p>Every method can throw a {@link WorkersUnavailableException} if the other instances do not answer within ten

@@ -203,6 +203,7 @@ class ReleasedWorkersTests {
         assertWaitingMessagesArriveInOrder(accounts);
         assertUsedKeysAreDropped(accounts);
         assertDeadLettersCanBeRetried(api, accounts, before.required("deadLetters"));
+        assertLongestNameIsSaved(accounts, new JdbcTemplate(pool));
 
         // The job is running if its stored time has passed
         ((ObjectNode) before.requiredAt("/jobs/0")).remove("runningSince");
@@ -272,6 +273,17 @@ class ReleasedWorkersTests {
                     assertThat(accounts.find(name).map(Status::state)).contains(new Account(0)));
         }
         assertThat(api.get().uri(DEAD_LETTERS)).bodyJson().isLenientlyEqualTo("{content: []}");
+    }
+
+    private static void assertLongestNameIsSaved(Workers<Account> accounts, JdbcTemplate sql) {
+        String longest = "🦸".repeat(255);
+        accounts.enlist(longest, new Account(0));
+        accounts.call(longest, new Deposit(longest, 1));
+
+        assertThat(sql.queryForList("SELECT name FROM dispatch_workers", String.class))
+                .contains(longest);
+        assertThat(sql.queryForList("SELECT name FROM dispatch_keys", String.class))
+                .contains(longest);
     }
 
     /** Returns the URL of a new database that holds the store of a fixture. */

@@ -74,7 +74,7 @@ class MessageTests {
                 List.of(notes::send, notes::call, notes.onCommit()::send);
         for (var way : ways) {
             for (WorkerMessage<String> message : List.of(
-                    new Other(), new Note("a".repeat(2_000_000)), new Note("a", ""), new Note("a", "k".repeat(201)))) {
+                    new Other(), new Note("a".repeat(2_000_000)), new Note("a", ""), new Note("a", "k".repeat(256)))) {
                 assertThatThrownBy(() -> way.accept("Ada", message))
                         .isInstanceOf(IllegalArgumentException.class)
                         .hasMessageStartingWith("'Ada' (test): ");

@@ -68,6 +68,6 @@ class NamesTests {
     @Test
     void lookupOfAnImpossibleNameFindsNothing() {
         assertThat(accounts.find("")).isEmpty();
-        assertThat(accounts.terminate("x".repeat(65))).isFalse();
+        assertThat(accounts.terminate("x".repeat(256))).isFalse();
     }
 }

@@ -85,8 +85,9 @@ record WorkerEncoder<S>(WorkerKind<S> kind) {
         try {
             return check.get();
         } catch (IllegalArgumentException e) {
-            String shown =
-                    name.length() > WorkerName.MAX_LENGTH ? name.substring(0, WorkerName.MAX_LENGTH) + "…" : name;
+            String shown = name.codePointCount(0, name.length()) > WorkerName.MAX_LENGTH
+                    ? name.substring(0, name.offsetByCodePoints(0, WorkerName.MAX_LENGTH)) + "…"
+                    : name;
             throw new IllegalArgumentException(
                     "'%s' (%s): %s"
                             .formatted(shown.replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?"), kind.name(), e.getMessage()),

@@ -18,16 +18,17 @@ final class ConnectionSettings implements AutoCloseable {
     /**
      * Reads the present settings, and changes nothing yet.
      *
-     * @param timeout the network timeout for a connection that has none; zero leaves each connection as it is
-     * @param isStrict whether the timeout also replaces a longer one
+     * @param timeout the network timeout for a connection that has none; zero for no limit
+     * @param isStrict whether the timeout also replaces a longer one; zero then replaces any timeout
      */
     ConnectionSettings(Connection connection, Duration timeout, boolean isStrict) throws SQLException {
         this.connection = connection;
         this.timeout = timeout;
         this.hadAutoCommit = connection.getAutoCommit();
         this.formerTimeoutMillis = connection.getNetworkTimeout();
-        this.replacesTimeout = !timeout.isZero()
-                && (formerTimeoutMillis == 0 || (isStrict && formerTimeoutMillis > timeout.toMillis()));
+        this.replacesTimeout = timeout.isZero()
+                ? isStrict
+                : formerTimeoutMillis == 0 || (isStrict && formerTimeoutMillis > timeout.toMillis());
     }
 
     void apply() throws SQLException {

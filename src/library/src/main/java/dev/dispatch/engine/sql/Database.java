@@ -264,6 +264,11 @@ public class Database {
         return names.qualify(dialect(), sql);
     }
 
+    /** The schema of the store, once {@link #tables} has located it. Null in SQLite. */
+    public @Nullable String schema() {
+        return names.schema();
+    }
+
     /** All tables in the schema of the store. */
     public List<String> tables(JdbcTemplate jdbc) {
         return dialect().tables(jdbc, names.locate(this, jdbc));
@@ -288,6 +293,11 @@ public class Database {
      */
     public Database withStrictTimeout(Duration duration) {
         return view(dataSource, duration, true, needsPrimary);
+    }
+
+    /** Returns a view of this database that waits for an answer without a limit, even if a connection has a timeout. */
+    public Database withoutTimeout() {
+        return withStrictTimeout(Duration.ZERO);
     }
 
     /** Returns a view of this database that keeps no connection open between its calls. */

@@ -49,7 +49,9 @@ public record WorkerKind<S>(
         @Nullable MessageCodec messages,
         boolean isPipelined,
         @Nullable Jobs jobs) {
-    private static final int MAX_KEY_LENGTH = 200;
+    /** In code points. */
+    private static final int MAX_KEY_LENGTH = 255;
+
     private static final VarHandle TIMING = timingOfSchedule();
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
@@ -164,9 +166,10 @@ public record WorkerKind<S>(
         if (key == null) {
             return null;
         }
-        if (key.isEmpty() || key.length() > MAX_KEY_LENGTH) {
-            throw new IllegalArgumentException("An idempotency key has 1 to %d characters, but this one has %d"
-                    .formatted(MAX_KEY_LENGTH, key.length()));
+        int length = key.codePointCount(0, key.length());
+        if (length == 0 || length > MAX_KEY_LENGTH) {
+            throw new IllegalArgumentException(
+                    "An idempotency key has 1 to %d characters, but this one has %d".formatted(MAX_KEY_LENGTH, length));
         }
         // A database would refuse or replace these characters
         if (key.codePoints().anyMatch(point -> point == 0 || Character.getType(point) == Character.SURROGATE)) {

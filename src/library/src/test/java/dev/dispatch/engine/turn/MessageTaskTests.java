@@ -389,7 +389,7 @@ class MessageTaskTests {
 
     @Test
     void invalidKeysAndLargeMessagesAreRefused() {
-        for (String key : List.of("", "k".repeat(201), "a\0")) {
+        for (String key : List.of("", "k".repeat(256), "a\0")) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> loop.send("a", key))
                     .withMessageStartingWith("An idempotency key");

@@ -517,6 +517,40 @@ class ConsoleBrowserTests {
         }
     }
 
+    /** A name with a slash goes into the query. The cookie stands for that of a single sign-on. */
+    @ParameterizedTest
+    @ValueSource(strings = {"🦸", "/"})
+    void nameOf255EmojiFitsEachRouteAndAPhone(String end) {
+        String name = "🦸".repeat(254) + end;
+        Workers<Wallet> wallets = workers(application, "wallets");
+        wallets.send(name, new Deposit("flaky", 1));
+        wallets.send(name, new Deposit("last", 1));
+        wallets.enlist("Ada", Wallet.EMPTY);
+        try (Browser browser = open("/workers/wallets")) {
+            browser.find("[data-name=Ada]");
+            browser.run("document.cookie = 'token=%s; path=/'".formatted("x".repeat(3_000)));
+            browser.find("#search").click();
+            browser.run("document.execCommand('insertText', false, '%s')".formatted(name));
+            browser.awaitNone("[data-name=Ada]");
+            assertThat(browser.find("#search").getDomProperty("value")).isEqualTo(name);
+            browser.awaitText("#list tbody", name);
+            assertFitsAPhone(browser);
+
+            browser.click("#list tbody a");
+            browser.awaitText("#messages", "The bank is busy");
+            assertFitsAPhone(browser);
+            browser.click("[data-action=terminate]:not([aria-disabled=true])");
+            browser.click("#confirm");
+
+            browser.awaitText("#dead-letters", "Deposit");
+            browser.show(CONSOLE + "/workers/wallets").awaitText("#dead-letters tbody", name);
+            assertFitsAPhone(browser);
+        } finally {
+            wallets.erase(name);
+            wallets.erase("Ada");
+        }
+    }
+
     @Test
     void retryOfACauseResumesTheWorkersThatGaveUp() {
         Workers<String> parcels = workers(application, "parcels");

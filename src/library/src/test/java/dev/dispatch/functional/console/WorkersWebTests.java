@@ -255,7 +255,7 @@ class WorkersWebTests {
         String names = String.join(",", Collections.nCopies(501, "\"Ada\""));
 
         assertProblem(
-                call("GET", DEVICES + "?search=" + "a".repeat(65)), 400, "search must have at most 64 characters");
+                call("GET", DEVICES + "?search=" + "a".repeat(256)), 400, "search must have at most 255 characters");
         assertProblem(post("pause", "{\"names\": [" + names + "]}"), 400, "at most 500");
         assertProblem(post("pause", " ".repeat(600_000)), 413, "The body is too large");
     }

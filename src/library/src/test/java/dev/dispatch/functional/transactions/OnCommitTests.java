@@ -444,7 +444,7 @@ class OnCommitTests {
     @Test
     void mistakesThrowAtTheCall() {
         commit(() -> {
-            assertThatIllegalArgumentException().isThrownBy(() -> enlist("x".repeat(65)));
+            assertThatIllegalArgumentException().isThrownBy(() -> enlist("x".repeat(256)));
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> notes.onCommit().terminate(" "));
             assertThatIllegalArgumentException()

@@ -20,6 +20,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.stereotype.Component;
+import org.springframework.util.Assert;
 
 /**
  * Enlists, finds and terminates heroes, from any center. In the article, this is Horde's registry.
@@ -28,7 +29,7 @@ import org.springframework.stereotype.Component;
  */
 @Component
 public class HeroRegistry {
-    /** The longest name, in code points. */
+    /** The longest name, in code points. The library allows more, but the pages and forms are made for this length. */
     public static final int MAX_NAME = 64;
 
     private final Workers<Superhero> heroes;
@@ -84,6 +85,8 @@ public class HeroRegistry {
 
     private Enlistment enlistNamed(String typed, @Nullable Long key) {
         String name = Workers.normalize(typed);
+        int length = name.codePointCount(0, name.length());
+        Assert.isTrue(length <= MAX_NAME, "A name has at most " + MAX_NAME + " characters, but this one has " + length);
         try {
             return enlistIfFree(name, key).orElseThrow(() -> new NameTakenException(name));
         } catch (IllegalArgumentException e) {

@@ -6,13 +6,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The identity of a worker, unique in the cluster: 1 to 64 code points in NFC, with single spaces between words and
+ * The identity of a worker, unique in the cluster: 1 to 255 code points in NFC, with single spaces between words and
  * without control, format, line-separating or unpaired surrogate characters. Joiners between two visible characters are
  * allowed: they are part of emoji and of words in some languages.
  */
 public record WorkerName(String value) {
     /** In code points. */
-    public static final int MAX_LENGTH = 64;
+    public static final int MAX_LENGTH = 255;
 
     /** Matches all kinds of spaces, such as the no-break spaces in text that was copied from a web page. */
     private static final Pattern BLANKS = Pattern.compile("\\p{Zs}+");

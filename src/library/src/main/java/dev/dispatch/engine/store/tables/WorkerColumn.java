@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *       folder. A script can run twice, so write {@code ADD COLUMN IF NOT EXISTS} for PostgreSQL. For SQLite, MySQL and
  *       MariaDB, add one column a statement, and Dispatch ignores a duplicate. For H2, see below. The column must be
  *       nullable or have a default, because the previous version does not write it. Released scripts never change.
- *   <li>Append the script with its column to {@code LATER_SCRIPTS} in {@link WorkerSchema}.
+ *   <li>Append the script with its column to the lists of {@code scripts()} in {@link WorkerSchema}.
  *   <li>Copy the field in the simulator's {@code SimulatedRows.stored}, and add the script to
  *       {@code ApplicationDatabaseTests} and {@code ApplicationPoolTests}.
  *   <li>Name the script in the changelog.

@@ -2,12 +2,14 @@ package dev.dispatch.engine.store.tables;
 
 import static dev.dispatch.engine.store.tables.WorkerColumn.TABLE;
 
+import dev.dispatch.engine.model.roster.WorkerName;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.Dialect;
 import dev.dispatch.engine.sql.SchemaMigrations;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.sql.TableNames;
 import dev.dispatch.engine.sql.dialect.Dialects;
+import dev.dispatch.worker.Workers;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashSet;
@@ -15,6 +17,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Finds the version of an application's tables, and upgrades them. Both can throw a {@link StoreException}. */
@@ -40,37 +44,37 @@ public final class WorkerSchema {
     private static final List<String> FIRST_TABLES =
             List.of(TABLE, "dispatch_cluster", "dispatch_instances", "dispatch_outbox");
 
-    /** For MySQL, MariaDB and H2. */
-    private static final List<Script> ONE_FIRST_SCRIPT = List.of(new Script("workers", FIRST_TABLES, List.of()));
+    /** The first script of MySQL, MariaDB and H2. */
+    private static final Script WORKERS = new Script("workers", FIRST_TABLES, List.of());
 
-    /**
-     * For PostgreSQL and SQLite, which create the same tables in two scripts. So the versions of their later scripts
-     * are higher by one.
-     */
-    private static final List<Script> TWO_FIRST_SCRIPTS = List.of(
-            new Script("workers", List.of(TABLE), List.of()),
-            new Script(
-                    "schedules_and_exact_states",
-                    FIRST_TABLES,
-                    List.of(
-                            WorkerColumn.SCHEDULE,
-                            WorkerColumn.PLANNED_AT,
-                            WorkerColumn.EDIT,
-                            WorkerColumn.EXACT_STATE,
-                            WorkerColumn.FINISHED,
-                            WorkerColumn.CAUSE,
-                            WorkerColumn.ATTEMPTS)));
+    /** PostgreSQL and SQLite create the same tables in two scripts: this one and {@link #SCHEDULES}. */
+    private static final Script ONLY_WORKERS = new Script("workers", List.of(TABLE), List.of());
 
-    /** The scripts that follow in all databases. Add a new script at the end. */
-    private static final List<Script> LATER_SCRIPTS = List.of(new Script(
+    private static final Script SCHEDULES = new Script(
+            "schedules_and_exact_states",
+            FIRST_TABLES,
+            List.of(
+                    WorkerColumn.SCHEDULE,
+                    WorkerColumn.PLANNED_AT,
+                    WorkerColumn.EDIT,
+                    WorkerColumn.EXACT_STATE,
+                    WorkerColumn.FINISHED,
+                    WorkerColumn.CAUSE,
+                    WorkerColumn.ATTEMPTS));
+
+    private static final Script FENCED_SAVES = new Script(
             "fenced_saves",
             List.of("dispatch_marks", "dispatch_views", "dispatch_messages", "dispatch_keys"),
-            List.of()));
+            List.of());
+
+    /** Only MySQL and MariaDB limit the length of a name. This script is missing while {@link #hasShortNames}. */
+    private static final Script LONG_NAMES = new Script("long_names", List.of(), List.of());
 
     /** All tables but the history. */
-    public static final List<String> TABLES = Stream.concat(
-                    FIRST_TABLES.stream(), LATER_SCRIPTS.stream().flatMap(script -> script.tables().stream()))
-            .toList();
+    public static final List<String> TABLES =
+            Stream.concat(FIRST_TABLES.stream(), FENCED_SAVES.tables().stream()).toList();
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private final Database database;
     private final boolean runsScripts;
@@ -91,11 +95,11 @@ public final class WorkerSchema {
     }
 
     /**
-     * Upgrades the store if it lacks a table. Otherwise it does not touch {@code dispatch_workers}, so a lock there
-     * delays no heartbeat.
+     * Upgrades the store if it lacks a table, or room for long names. Otherwise it does not touch
+     * {@code dispatch_workers}, so a lock there delays no heartbeat.
      */
     void createMissingTables() {
-        if (!database.query(this::tables).containsAll(TABLES)) {
+        if (database.query(jdbc -> !tables(jdbc).containsAll(TABLES) || hasShortNames(jdbc))) {
             upgradeFrom(version());
         }
     }
@@ -113,6 +117,7 @@ public final class WorkerSchema {
         List<String> tables = tables(jdbc);
         return (int) scripts().stream()
                 .takeWhile(script -> tables.containsAll(script.tables()) && hasColumns(jdbc, script.columns()))
+                .takeWhile(script -> !script.equals(LONG_NAMES) || !hasShortNames(jdbc))
                 .count();
     }
 
@@ -135,6 +140,17 @@ public final class WorkerSchema {
                 }));
     }
 
+    /** Checks each table, because an interrupted script has changed only some of them. */
+    private boolean hasShortNames(JdbcTemplate jdbc) {
+        String select = """
+                SELECT table_name FROM information_schema.columns WHERE table_schema = ? AND column_name = 'name' \
+                AND table_name IN ('dispatch_outbox', 'dispatch_messages', 'dispatch_keys', 'dispatch_workers') \
+                AND character_maximum_length < ?""";
+        return scripts().contains(LONG_NAMES)
+                && !jdbc.queryForList(select, database.schema(), WorkerName.MAX_LENGTH)
+                        .isEmpty();
+    }
+
     /**
      * Refuses tables that this user may not read. A team that runs a script can forget the rights to its new tables.
      */
@@ -151,15 +167,21 @@ public final class WorkerSchema {
         if (!runsScripts) {
             throw new StoreException(refusal(version, "dispatch.store.initialize-schema is false"), true);
         }
+        boolean copiesTables = scripts().get(version).equals(LONG_NAMES);
+        if (copiesTables) {
+            log.info("{} has outdated tables of Dispatch; widening their names, which copies them", database.place);
+        }
         try {
-            schema().upgrade(database, this::version, !isInUse());
+            // A timeout would cancel the copy of a large table in each attempt
+            schema().upgrade(copiesTables ? database.withoutTimeout() : database, this::version, !isInUse());
             if (version == 0 && database.dialect().equals(Dialects.POSTGRESQL)) {
                 database.write(jdbc -> jdbc.update(LEAVE_ROOM));
             }
         } catch (StoreException e) {
             if (e.getCause() instanceof SQLException cause
                     && Dialect.DENIED.equals(database.dialect().remedy(cause))) {
-                String reason = "this user may not create them (%s)".formatted(Dialect.message(cause));
+                String reason = "this user may not %s them (%s)"
+                        .formatted(version == 0 ? "create" : "upgrade", Dialect.message(cause));
                 throw new StoreException(refusal(version, reason), true, cause);
             }
             throw e;
@@ -182,12 +204,13 @@ public final class WorkerSchema {
                 .formatted(database.place, version == 0 ? "missing" : "outdated", reason, scripts);
     }
 
+    /** Add a new script at the end of each list. */
     private List<Script> scripts() {
-        boolean wasInFirstRelease = database.dialect().equals(Dialects.POSTGRESQL)
-                || database.dialect().equals(Dialects.SQLITE);
-        return Stream.concat(
-                        (wasInFirstRelease ? TWO_FIRST_SCRIPTS : ONE_FIRST_SCRIPT).stream(), LATER_SCRIPTS.stream())
-                .toList();
+        return switch (database.dialect().name) {
+            case "mysql", "mariadb" -> List.of(WORKERS, FENCED_SAVES, LONG_NAMES);
+            case "h2" -> List.of(WORKERS, FENCED_SAVES);
+            default -> List.of(ONLY_WORKERS, SCHEDULES, FENCED_SAVES);
+        };
     }
 
     private SchemaMigrations schema() {

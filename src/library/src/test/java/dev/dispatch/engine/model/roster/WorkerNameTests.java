@@ -41,11 +41,11 @@ class WorkerNameTests {
     }
 
     @Test
-    void nameHasAtMost64CodePoints() {
-        assertThat(new WorkerName("\ud83e\uddb8".repeat(64)).value()).hasSize(128);
+    void nameHasAtMost255CodePoints() {
+        assertThat(new WorkerName("\ud83e\uddb8".repeat(255)).value()).hasSize(510);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new WorkerName("x".repeat(65)))
-                .withMessageContaining("65");
+                .isThrownBy(() -> new WorkerName("x".repeat(256)))
+                .withMessageContaining("256");
     }
 
     @ParameterizedTest

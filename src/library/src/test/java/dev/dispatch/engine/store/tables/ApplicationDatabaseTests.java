@@ -42,6 +42,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -233,8 +235,10 @@ class ApplicationDatabaseTests {
         "SQLITE | 1 | %1$s/V2__schedules_and_exact_states.sql and %1$s/V3__fenced_saves.sql",
         "POSTGRESQL | 2 | %s/V3__fenced_saves.sql",
         "SQLITE | 2 | %s/V3__fenced_saves.sql",
-        "MYSQL | 1 | %s/V2__fenced_saves.sql",
-        "MARIADB | 1 | %s/V2__fenced_saves.sql",
+        "MYSQL | 1 | %1$s/V2__fenced_saves.sql and %1$s/V3__long_names.sql",
+        "MYSQL | 2 | %s/V3__long_names.sql",
+        "MARIADB | 1 | %1$s/V2__fenced_saves.sql and %1$s/V3__long_names.sql",
+        "MARIADB | 2 | %s/V3__long_names.sql",
         "H2 | 1 | %s/V2__fenced_saves.sql"
     })
     void outdatedTablesWithoutAHistoryAreRefusedOrUpgraded(TestDatabase database, int version, String missing)
@@ -249,6 +253,54 @@ class ApplicationDatabaseTests {
                 .contains("outdated", "; run " + missing.formatted(database.scripts) + ", which");
 
         save(stores.opened(stores.pool(url)), "Ada");
+    }
+
+    @ParameterizedTest
+    @DatabaseSource({"MYSQL", "MARIADB"}) // only these limit the length of a name
+    void scriptForLongNamesCountsAsMissingUntilItHasChangedEachTable(TestDatabase database) throws IOException {
+        String url = database.create(folder);
+        HikariDataSource pool = stores.pool(url);
+        save(stores.opened(pool), "Ada");
+        HikariDataSource clerk = limited(database, url, "SELECT, INSERT, UPDATE, DELETE", "*");
+        InstanceTable.Identity self = new InstanceTable.Identity(new UUID(0, 1), "shop", Set.of(), "host", "", 1);
+
+        for (String table : List.of("outbox", "workers", "messages", "keys")) {
+            sql(url).execute("ALTER TABLE dispatch_%s MODIFY name VARCHAR(128) NOT NULL".formatted(table));
+            WorkerSchema schema = new WorkerSchema(table(pool).database(), false);
+
+            assertThat(List.of(
+                            failure(true, new WorkerTable(schema, "shop")::open),
+                            failure(true, () -> new InstanceTable(schema).beat(self, null)),
+                            failure(true, table(clerk)::open)))
+                    .allMatch(refusal -> refusal.contains("; run " + database.scripts + "/V3__long_names.sql, which"));
+
+            stores.opened(pool);
+            tableThatRunsNoScripts(clerk).open();
+        }
+        assertThat(names(url)).containsExactly("Ada");
+    }
+
+    /** The open transaction holds the script up, as a large table would. */
+    @ParameterizedTest
+    @DatabaseSource({"MYSQL", "MARIADB"})
+    void scriptForLongNamesMayTakeLongerThanTheTimeout(TestDatabase database) throws Exception {
+        String url = database.create(folder);
+        runScripts(database, url, "V1__*.sql");
+        runScripts(database, url, "V2__*.sql");
+        WorkerTable table = stores.table(new ApplicationDatabase(stores.pool(url), SHORT));
+        CompletableFuture<Void> opened;
+
+        try (Connection other = connect(url).getConnection();
+                Statement lock = other.createStatement()) {
+            other.setAutoCommit(false);
+            lock.execute("SELECT name FROM dispatch_workers");
+            opened = CompletableFuture.runAsync(table::open);
+
+            await().during(SHORT.multipliedBy(3)).until(() -> !opened.isDone());
+        }
+
+        opened.join();
+        save(table, "🦸".repeat(255));
     }
 
     @ParameterizedTest

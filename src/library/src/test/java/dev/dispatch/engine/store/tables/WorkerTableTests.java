@@ -210,7 +210,7 @@ class WorkerTableTests {
                 "1",
                 "01",
                 "%_\\'\"?:kind",
-                "🦸".repeat(64));
+                "🦸".repeat(255));
         List<WorkerSnapshot> workers = names.stream()
                 .map(name -> worker(name, 1, "" + names.indexOf(name), null, 0))
                 .toList();
