@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * Enlists, finds and steers the workers of one kind, from any instance. Inject it by the type of the state, as in
  * {@code Workers<Site>}; if several kinds share that type, add {@code @Qualifier} with the name of the kind.
  *
- * <p>A name has 1 to 255 characters, and no control characters. Every method refuses a name that is not in its
+ * <p>A name has 1 to 255 characters, counted as code points. Every method refuses a name that is not in its
  * {@linkplain #normalize normal form}, so {@link Turn#name} is always the exact name that you have given.
  *
  * <p>Every method can throw a {@link WorkersUnavailableException} if the other instances do not answer within ten
@@ -39,12 +39,21 @@ import java.util.stream.Stream;
 public interface Workers<S> {
 
     /**
-     * Returns the normal form of a name. That form is in Unicode NFC, has no white space at its ends, and has one plain
-     * space for each run of blanks. Use it for names that people type or paste. Different texts can have the same
-     * normal form, and then mean the same worker.
+     * Returns the normal form of a name. Use it for names that people type or paste. The result is a valid name unless
+     * it is empty or too long; this method never truncates.
+     *
+     * <ul>
+     *   <li>Each run of spaces, tabs and line breaks becomes one plain space. Those at the ends are removed.
+     *   <li>Other control characters, format characters and unpaired surrogates are removed, for example a byte order
+     *       mark, a soft hyphen or a zero-width space. A joiner inside a word stays, and so does a flag such as
+     *       Scotland's.
+     *   <li>The result is in Unicode NFC.
+     * </ul>
+     *
+     * <p>Different texts can have the same normal form, and then mean the same worker.
      */
     static String normalize(String name) {
-        return WorkerName.withSpaces(name);
+        return WorkerName.normalize(name);
     }
 
     /**

@@ -32,6 +32,9 @@ class NamesTests {
         "'Nord\u3000AG', Nord AG, U+3000 as character 5",
         "' Nord', Nord, U+0020 as character 1",
         "'Nord\t', Nord, U+0009 as character 5",
+        "'Nord\tAG', Nord AG, U+0009 as character 5",
+        "'\uFEFFNord', Nord, U+FEFF as character 1",
+        "'Nord\u00ADsee', Nordsee, U+00AD as character 5",
         "'Zoe\u0308', Zoë, U+0065 as character 3"
     })
     void eachOperationRefusesANameThatIsNotNormal(String name, String normal, String difference) {

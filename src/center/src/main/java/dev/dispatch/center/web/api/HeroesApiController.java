@@ -57,6 +57,9 @@ record HeroesApiController(HeroRegistry registry, Batches batches, Centers cente
     /** The description of a name is stricter than the check: it allows no joiners. */
     private static final String NAME = "^[^\\p{C}\\p{Z}]([^\\p{C}\\p{Zl}\\p{Zp}]*[^\\p{C}\\p{Z}])?$";
 
+    /** A search without a visible character counts as empty. */
+    private static final String VISIBLE = "(?![\\p{C}\\p{Z}])\\S";
+
     @Operation(summary = "Enlist a superhero", description = "Without a name, one is generated.")
     @ApiResponse(responseCode = "409", ref = OpenApiConfiguration.PROBLEM)
     @PostMapping(consumes = MediaType.APPLICATION_JSON_VALUE)
@@ -157,8 +160,8 @@ record HeroesApiController(HeroRegistry registry, Batches batches, Centers cente
             name = "search",
             description = PART,
             example = "<part of a name>", // Swagger UI fills it in, so it must match no hero
-            schema = @Schema(type = "string", minLength = 1, maxLength = HeroRegistry.MAX_NAME, pattern = "\\S"))
-    @Parameter(in = QUERY, name = "prefix", description = PREFIX, schema = @Schema(type = "string", pattern = "\\S"))
+            schema = @Schema(type = "string", minLength = 1, maxLength = HeroRegistry.MAX_NAME, pattern = VISIBLE))
+    @Parameter(in = QUERY, name = "prefix", description = PREFIX, schema = @Schema(type = "string", pattern = VISIBLE))
     @Parameter(
             in = QUERY,
             name = "all",

@@ -48,9 +48,9 @@ class BadInputTests {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     {"name": ""}             | A name must have at least one character
                     {"name": "   "}          | A name must have at least one character
-                    {"name": "a\\u0007b"}    | this one has U+0007
-                    {"name": "a\\u202eb"}    | this one has U+202E
-                    {"name": "a\\ud800b"}    | this one has U+D800
+                    {"name": "\\u0007"}      | A name must have at least one character
+                    {"name": "\\u202e"}      | A name must have at least one character
+                    {"name": "\\ud800"}      | A name must have at least one character
                     {"name": "LONG"}         | this one has 65
                     {"name": 5}              | 'name' must be a string
                     {"name": true}           | 'name' must be a string

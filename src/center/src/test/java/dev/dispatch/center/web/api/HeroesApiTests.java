@@ -143,6 +143,22 @@ record HeroesApiTests(Visitor program) {
     }
 
     @Test
+    void pastedNameLosesItsInvisibleCharacters() {
+        String pasted = "\uFEFFNight\u00ADhawk\tII\u202C";
+
+        assertThat(program.create(pasted).headers().firstValue("Location")).contains("/api/heroes/Nighthawk%20II");
+        assertThat(program.create("Nighthawk II").statusCode()).isEqualTo(409);
+        assertThat(program.read("/api/heroes/?name=" + UriUtils.encode(pasted, UTF_8))
+                        .path("name")
+                        .asString())
+                .isEqualTo("Nighthawk II");
+        assertThat(program.read("/api/heroes?search=t%C2%ADh").path("content")).hasSize(1);
+        assertThat(program.send("DELETE", "/api/heroes?search=%E2%80%8B", "").statusCode())
+                .as("a search that has only an invisible character")
+                .isEqualTo(400);
+    }
+
+    @Test
     void matchingHeroesAreTerminated() {
         for (String name : new String[] {"Owl A", "owl b", "Owlman & Co", "Falcon"}) {
             program.create(name);

@@ -3,35 +3,41 @@ package dev.dispatch.engine.model.roster;
 import java.text.Normalizer;
 import java.util.Arrays;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
- * The identity of a worker, unique in the cluster: 1 to 255 code points in NFC, with single spaces between words and
- * without control, format, line-separating or unpaired surrogate characters. Joiners between two visible characters are
- * allowed: they are part of emoji and of words in some languages.
+ * The rules for the name of a worker. A name has 1 to 255 code points in NFC, with single spaces between its words. It
+ * has no control or format characters, and no unpaired surrogates. There are two exceptions, because emoji and the
+ * words of some languages need them: a joiner inside a word, and the tag characters of a flag.
  */
-public record WorkerName(String value) {
-    /** In code points. */
+public final class WorkerName {
+    /** In code points. The tables in MySQL and MariaDB have the same limit. */
     public static final int MAX_LENGTH = 255;
 
-    /** Matches all kinds of spaces, such as the no-break spaces in text that was copied from a web page. */
-    private static final Pattern BLANKS = Pattern.compile("\\p{Zs}+");
+    /** Spaces of all kinds, tabs, line breaks, and the separators that {@link String#strip} removes. */
+    private static final Pattern BLANKS = Pattern.compile("[\\p{IsWhite_Space}\\x1C-\\x1F]+");
 
-    private static final String VISIBLE = "[^\\p{Cc}\\p{Cf}\\p{Cs}\\p{Z}]";
+    /** The flag of a region such as Scotland: a black flag, the region's code in tag characters, and a cancel tag. */
+    private static final String FLAG = "\\x{1F3F4}[\\x{E0030}-\\x{E0039}\\x{E0061}-\\x{E007A}]{3,7}\\x{E007F}";
 
-    /** Spaces and visible characters, which a joiner can follow if the next one is visible, too. */
-    private static final Pattern ALLOWED =
-            Pattern.compile("(?: |" + VISIBLE + "(?:[\\u200C\\u200D](?=" + VISIBLE + "))?)*+");
+    /** Matches each invisible character but the joiners. A whole flag matches as group 1, so that its tags can stay. */
+    private static final Pattern INVISIBLE =
+            Pattern.compile("(" + FLAG + ")|[\\p{Cc}\\p{Cf}\\p{Cs}&&[^\\u200C\\u200D]]");
+
+    /** Matches the joiners next to a space, and all but the last one of a run. */
+    private static final Pattern STRAY_JOINERS =
+            Pattern.compile("(?<= )[\\u200C\\u200D]+|[\\u200C\\u200D](?=[ \\u200C\\u200D])");
+
+    private WorkerName() {}
 
     /**
-     * Trims and normalizes a name.
+     * Returns a name as it is, if it is valid and in its normal form. A program uses a name as a key, so a silent
+     * change could merge two of its keys.
      *
-     * @throws IllegalArgumentException if the name is empty, too long or contains a forbidden character; the message
-     *     says which
+     * @throws IllegalArgumentException otherwise; the message says why
      */
-    public WorkerName {
-        value = withSpaces(value);
-        int length = value.codePointCount(0, value.length());
+    public static String requireNormal(String name) {
+        String normal = normalize(name);
+        int length = normal.codePointCount(0, normal.length());
         if (length == 0) {
             throw new IllegalArgumentException("A name must have at least one character that is not white space");
         }
@@ -39,22 +45,6 @@ public record WorkerName(String value) {
             throw new IllegalArgumentException(
                     "A name has at most " + MAX_LENGTH + " characters, but this one has " + length);
         }
-        String rest = isPlain(value) ? "" : ALLOWED.matcher(value).replaceFirst("");
-        if (!rest.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "A name has no control, format or line-separating characters, but this one has U+%04X"
-                            .formatted(rest.codePointAt(0)));
-        }
-    }
-
-    /**
-     * Returns a name as it is, if it is valid and in its normal form. A program uses a name as a key, so a silent
-     * change could merge two of its keys.
-     *
-     * @throws IllegalArgumentException otherwise; the message has the normal form
-     */
-    public static String requireNormal(String name) {
-        String normal = new WorkerName(name).value();
         if (normal.equals(name)) {
             return name;
         }
@@ -66,33 +56,38 @@ public record WorkerName(String value) {
                         .formatted(normal, place + 1, given[place]));
     }
 
-    /**
-     * Like {@link #requireNormal}, for a lookup. A name that is only too long, for example, passes and finds nothing.
-     */
+    /** Like {@link #requireNormal}, for a lookup. A name that is only empty or too long passes, and finds nothing. */
     public static String requireUnchanged(String name) {
-        return withSpaces(name).equals(name) ? name : requireNormal(name);
+        return normalize(name).equals(name) ? name : requireNormal(name);
+    }
+
+    /** Returns the normal form of a text, which is a valid name unless it is empty or too long. */
+    public static String normalize(String text) {
+        // Between two spaces, the joiners at the ends of the text are stray too
+        return isPlain(text) ? text : clean(" " + text + " ").strip();
     }
 
     /**
-     * Trims and normalizes a name, without validating it. Keeps inner blanks, because earlier versions allowed any kind
-     * of space.
-     */
-    public static String normalize(String name) {
-        return Normalizer.normalize(name.strip(), Normalizer.Form.NFC);
-    }
-
-    /** Like {@link #normalize}, with one space for each run of blanks, as in the names of new workers. */
-    public static String withSpaces(String name) {
-        return isPlain(name)
-                ? name
-                : BLANKS.matcher(normalize(name)).replaceAll(" ").strip();
-    }
-
-    /**
-     * The normal form of a part of a name. It keeps a blank at its start or end, where the rest of the name may follow.
+     * The normal form of a part of a name. It keeps a blank or a joiner at its start or end, where the rest of the name
+     * may follow. A part without a visible character keeps its invisible ones, or it would match many names.
      */
     public static String normalizePart(String part) {
-        return BLANKS.matcher(Normalizer.normalize(part, Normalizer.Form.NFC)).replaceAll(" ");
+        String normal = clean(part);
+        return normal.isBlank() ? BLANKS.matcher(part).replaceAll(" ") : normal;
+    }
+
+    /** Like {@link #normalizePart}, without blanks at the ends. For the text of a search box. */
+    public static String withSpaces(String text) {
+        return normalizePart(text).strip();
+    }
+
+    /** The order matters: a removal can bring two blanks together, or a letter and its accent. */
+    private static String clean(String text) {
+        String result = BLANKS.matcher(text).replaceAll(" ");
+        result = INVISIBLE.matcher(result).replaceAll("$1");
+        result = STRAY_JOINERS.matcher(result).replaceAll("");
+        result = BLANKS.matcher(result).replaceAll(" ");
+        return Normalizer.normalize(result, Normalizer.Form.NFC);
     }
 
     /**
@@ -109,17 +104,5 @@ public record WorkerName(String value) {
             previous = next;
         }
         return previous != ' ';
-    }
-
-    /**
-     * The names to try in a lookup: first with the given blanks, then with the single spaces that a new worker gets.
-     */
-    public static Stream<String> spellings(String name) {
-        return Stream.of(normalize(name), withSpaces(name)).distinct();
-    }
-
-    @Override
-    public String toString() {
-        return value;
     }
 }
