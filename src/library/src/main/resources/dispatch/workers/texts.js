@@ -34,7 +34,7 @@ export const past = (instant) => `${time(instant)} (${ago(instant)})`;
 
 export const capital = (text) => text[0].toUpperCase() + text.slice(1).toLowerCase();
 
-export const shortened = (text) => (text.length > 300 ? `${text.slice(0, 300)}…` : text);
+export const shortened = (text) => (text.length > 300 ? `${text.slice(0, 300).replace(/\p{Surrogate}$/u, "")}…` : text);
 
 export const nounOf = (kind) => (kind.recurring ? "job" : "worker");
 

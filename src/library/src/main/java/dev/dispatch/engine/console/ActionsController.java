@@ -45,7 +45,9 @@ import tools.jackson.databind.JsonNode;
  * you copy {@code until} from a list into {@code ?until=}, an action spares the workers that have enlisted since.
  */
 record ActionsController(KindLookup kinds) {
-    private static final int MAX_BODY_BYTES = 512 * 1_024;
+    /** Has room for 500 names of 255 characters, which JSON may escape with 12 bytes each. */
+    private static final int MAX_BODY_BYTES = 2 << 20;
+
     private static final int UNLIMITED = Integer.MAX_VALUE;
     private static final Map<String, String> PAST_TENSE =
             Map.of("run", "ran", "retry", "retried", "pause", "paused", "resume", "resumed", "terminate", "terminated");

@@ -44,7 +44,8 @@ import tools.jackson.databind.JsonNode;
  * creates none.
  */
 record MessageActionsController(KindLookup kinds) {
-    private static final int MAX_BODY_BYTES = 4_096;
+    /** Has room for a name and a part of a body, whose characters JSON may escape with 12 bytes each. */
+    private static final int MAX_BODY_BYTES = 8_192;
 
     /** The fields that a body may have together, besides {@code until}. */
     private static final Set<Set<String>> FORMS = Set.of(

@@ -524,7 +524,7 @@ class ConsoleBrowserTests {
         String name = "🦸".repeat(254) + end;
         Workers<Wallet> wallets = workers(application, "wallets");
         wallets.send(name, new Deposit("flaky", 1));
-        wallets.send(name, new Deposit("last", 1));
+        wallets.send(name, new Deposit(name, 1));
         wallets.enlist("Ada", Wallet.EMPTY);
         try (Browser browser = open("/workers/wallets")) {
             browser.find("[data-name=Ada]");

@@ -38,6 +38,7 @@ import org.springframework.test.web.servlet.assertj.MvcTestResult;
 import org.springframework.web.context.WebApplicationContext;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.util.RawValue;
 
 /** What an operator sees of messages and jobs in the API and the metrics, and does with them. */
 @Slow
@@ -76,6 +77,15 @@ class MessagesApiTests {
         bank.isOpen = true;
         wallets.stream().toList().forEach(wallet -> wallets.terminate(wallet.name()));
         assertThat(post(DEAD + "/discard", Map.of("all", true))).hasStatusOk();
+    }
+
+    @Test
+    void bodyHasRoomForTheLongestEscapedTexts() {
+        String emoji = "\\ud83e\\uddb8";
+        RawValue name = new RawValue('"' + emoji.repeat(255) + '"');
+        RawValue part = new RawValue('"' + emoji.repeat(100) + '"');
+
+        assertChanges(DEAD + "/discard", Map.of("name", name, "body", part), 0, 0);
     }
 
     @Test

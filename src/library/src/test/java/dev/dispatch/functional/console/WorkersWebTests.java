@@ -253,11 +253,13 @@ class WorkersWebTests {
     @Test
     void requestsHaveLimits() {
         String names = String.join(",", Collections.nCopies(501, "\"Ada\""));
+        String longest = String.join(",", Collections.nCopies(500, '"' + "\\ud83e\\uddb8".repeat(255) + '"'));
 
         assertProblem(
                 call("GET", DEVICES + "?search=" + "a".repeat(256)), 400, "search must have at most 255 characters");
         assertProblem(post("pause", "{\"names\": [" + names + "]}"), 400, "at most 500");
-        assertProblem(post("pause", " ".repeat(600_000)), 413, "The body is too large");
+        assertThat(post("pause", "{\"names\": [" + longest + "]}")).hasStatusOk();
+        assertProblem(post("pause", " ".repeat(3_000_000)), 413, "The body is too large");
     }
 
     @Test
