@@ -95,7 +95,7 @@ final class QueryParameters {
         String search = parameters.get("search");
         if (search != null) {
             Assert.isTrue(
-                    WorkerName.withSpaces(search).codePoints().count() <= WorkerName.MAX_LENGTH,
+                    WorkerName.normalize(search).codePoints().count() <= WorkerName.MAX_LENGTH,
                     "search must have at most " + WorkerName.MAX_LENGTH + " characters");
             names = names.containing(search);
         }

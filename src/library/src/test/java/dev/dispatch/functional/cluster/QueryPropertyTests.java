@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Comparator.comparing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.Slow;
@@ -135,6 +136,21 @@ class QueryPropertyTests {
 
         check(notes, new Java(notes));
         check(notes, api);
+    }
+
+    @Test
+    @Slow
+    void unpairedSurrogateIsNoQuestionMarkAtAnotherInstance() {
+        DataSource store = dispatch.pool(dispatch.memoryDatabase());
+        Workers<Note> notes = workers(start(store), "notes");
+        start(store);
+        dispatch.awaitMembers();
+        IntStream.range(0, 40).forEach(each -> notes.enlist(each + "?", new Note(each < 10 ? "\uD800" : "?", 0)));
+        await().until(() -> notes.countByInstance().size() == 2);
+
+        assertThat(notes.terminateAll(WorkerQuery.all().nameContains("\uD800"))).isZero();
+        assertThat(notes.terminateAll(WorkerQuery.all().where("text", "\uD800")))
+                .isEqualTo(10);
     }
 
     private ConfigurableApplicationContext start(DataSource store) {

@@ -108,7 +108,9 @@ class TerminationsTests {
         Termination plan = terminations.plan(Choice.matching("bAt"), null).orElseThrow();
 
         assertThat(plan.count()).isEqualTo(4);
-        assertThat(heroes.stream().filter(hero -> Termination.among(List.of(plan)).apply(hero) == null).map(Status::name))
+        assertThat(heroes.stream()
+                        .filter(hero -> Termination.among(List.of(plan)).apply(hero) == null)
+                        .map(Status::name))
                 .containsExactly("Robin");
         heroes.pass(Terminations.GRACE);
         assertThat(living()).containsExactly("Robin");

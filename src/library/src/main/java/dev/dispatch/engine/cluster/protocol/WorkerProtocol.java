@@ -173,7 +173,7 @@ public final class WorkerProtocol {
                         (out, history) -> out.writeString("lines", History.write(history))),
                 recordType("dispatch.json-field", JsonField.class),
                 recordType("dispatch.field-names", JsonField.Names.class),
-                recordType("dispatch.field-value", FieldValue.class),
+                fieldValue(),
                 recordType("dispatch.field-match", StateField.Match.class),
                 recordType("dispatch.find-overview", WorkerCommand.FindOverview.class),
                 recordType("dispatch.roster-overview", RosterOverview.class),
@@ -209,6 +209,26 @@ public final class WorkerProtocol {
     }
 
     private WorkerProtocol() {}
+
+    /** The text travels as code points, because UTF-8 would turn an unpaired surrogate into a question mark. */
+    private static CompactType<FieldValue> fieldValue() {
+        return new CompactType<>(
+                "dispatch.field-value",
+                FieldValue.NULL,
+                in -> {
+                    int[] text = in.readArrayOfInt32("text");
+                    return new FieldValue(
+                            in.readDecimal("number"), text == null ? null : new String(text, 0, text.length));
+                },
+                (out, value) -> {
+                    out.writeDecimal("number", value.number());
+                    out.writeArrayOfInt32(
+                            "text",
+                            value.text() == null
+                                    ? null
+                                    : value.text().codePoints().toArray());
+                });
+    }
 
     /** A roster travels as the fields of its two snapshots. */
     private static CompactType<WorkerRoster> roster() {

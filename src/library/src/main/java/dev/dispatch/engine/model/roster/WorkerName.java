@@ -73,12 +73,8 @@ public final class WorkerName {
      */
     public static String normalizePart(String part) {
         String normal = clean(part);
-        return normal.isBlank() ? BLANKS.matcher(part).replaceAll(" ") : normal;
-    }
-
-    /** Like {@link #normalizePart}, without blanks at the ends. For the text of a search box. */
-    public static String withSpaces(String text) {
-        return normalizePart(text).strip();
+        // An unpaired surrogate would reach other instances as a question mark
+        return normal.isBlank() ? BLANKS.matcher(part).replaceAll(" ").replaceAll("\\p{Cs}", "\0") : normal;
     }
 
     /** The order matters: a removal can bring two blanks together, or a letter and its accent. */

@@ -131,7 +131,7 @@ class WorkerNameTests {
         assertThat(normalizePart("\ufeff\tNord\u00adsee\u00a0")).isEqualTo(" Nordsee ");
         assertThat(normalizePart("\u200da\u200c")).isEqualTo("\u200da\u200c");
         assertThat(normalizePart("\u200b")).isEqualTo("\u200b");
-        assertThat(WorkerName.withSpaces("\t\u200b\u00a0")).isEqualTo("\u200b");
+        assertThat(WorkerName.normalizePart("\t\u200b\u00a0")).isEqualTo(" \u200b ");
     }
 
     @Test
