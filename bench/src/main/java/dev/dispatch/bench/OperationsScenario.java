@@ -102,7 +102,9 @@ final class OperationsScenario extends Scenario {
             Stream.of("erase", "eraseAllByName", "terminateAll").forEach(name -> rows.add(once(name, call(name))));
             rows.add(repeated("GET " + ITEMS + "?status=ended", Http.get(node.uri(ITEMS + "?status=ended"))));
             rows.add(once("eraseAllByField", call("eraseAllByField")));
-            rows.add(row("cron", 1, this::cron));
+            if (size.heroes() > MAX_LARGE) {
+                rows.add(row("cron", 1, this::cron)); // counts the turns of one instance
+            }
             return rows;
         }
 

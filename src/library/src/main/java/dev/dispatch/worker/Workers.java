@@ -232,8 +232,8 @@ public interface Workers<S> {
      *
      * @param number from 0
      * @param size from 1 to 500
-     * @throws WorkersUnavailableException also if the query has waited 5 s for others. An instance runs the queries of
-     *     a kind that read states one after the other, and so the remaining ones
+     * @throws WorkersUnavailableException also if the query has waited 5 s for others. At each instance, a kind has two
+     *     queues: one for deep pages and queries with a field, and one for the rest. Each runs one query at a time
      * @throws UnreadableStateException if a state on this page does not fit the type
      */
     WorkerPage<S> page(WorkerQuery query, int number, int size);
@@ -348,8 +348,8 @@ public interface Workers<S> {
      * changes of matching names that have no worker any more. A query with a field, a status or a time cannot find
      * those. If several workers have had the same name, the latest one decides.
      *
-     * <p>A query with a field reads the stored state of each ended worker. The idempotency keys are scanned once for
-     * all names, so this method is much faster than a loop.
+     * <p>A query with a field reads the stored state of each ended worker. The idempotency keys are scanned for all
+     * names together, so this method is much faster than a loop.
      *
      * @throws IllegalArgumentException if the query has a blank prefix or part of a name. Nothing is changed then
      * @throws WorkersUnavailableException if the workers may be only partly erased

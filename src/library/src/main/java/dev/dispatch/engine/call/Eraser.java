@@ -2,10 +2,8 @@ package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.cluster.protocol.RosterQuery.FindNames.Which;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.query.Selection;
-import dev.dispatch.engine.model.query.Selection.Condition;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.InstantSource;
 import java.util.HashSet;
@@ -24,9 +22,9 @@ import java.util.stream.Gatherers;
  * completes a failed call. Thread-safe.
  */
 record Eraser(KindConnection<?> rosters, InstantSource clock) {
-    /** Does not look for what is kept, because the answer would change no step. */
+    /** Erases one name, without looking for what is kept under it. */
     void erase(String name) {
-        var _ = askingForRetry("'" + name + "'", () -> eraseFound(Selection.of(name), Set.of(name), Set.of()));
+        var _ = askingForRetry("'" + name + "'", () -> erase(Selection.of(name), Set.of(name), true, Set.of()));
     }
 
     /**
@@ -37,72 +35,62 @@ record Eraser(KindConnection<?> rosters, InstantSource clock) {
      */
     long eraseAll(Selection asked, long until) {
         asked.requireNoBlankText();
+        boolean isByName = asked.isByName();
         Selection guarded = asked.until(until);
-        Selection searched = asked.isByName() ? asked : guarded;
-        // The rosters come first, because an end moves from there to the store
-        Set<String> found = new HashSet<>(rosters.finder().names(searched, Which.KEPT));
-        Set<String> ended = rosters.findStoredEnds(searched);
+        // In this order, because a waiting change moves to its roster, and an end moves from there to the store
+        Set<String> found = new HashSet<>(isByName ? rosters.findWaitingChanges(asked.names()) : Set.of());
+        found.addAll(rosters.finder().names(isByName ? asked : guarded, Which.KEPT));
+        Set<String> ended = rosters.findStoredEnds(guarded);
         found.addAll(ended);
-        Set<String> namesakes = new HashSet<>();
-        if (asked.isByName()) {
-            found.addAll(rosters.findWaitingChanges(asked.names()));
-            if (!guarded.equals(asked)) {
-                namesakes.addAll(ended);
-                namesakes.removeAll(rosters.findStoredEnds(guarded));
-            }
-        }
-        return askingForRetry(
-                "The workers",
-                () -> asked.isByName() ? eraseFound(guarded, found, namesakes) : eraseWithKeysFirst(guarded, found));
+        Set<String> later =
+                new HashSet<>(isByName && !guarded.equals(asked) ? rosters.findStoredEnds(asked) : Set.of());
+        later.removeAll(ended);
+        found.removeAll(later);
+        return askingForRetry("The workers", () -> erase(guarded, found, isByName, later));
     }
 
-    /** For a selection by name. Its retry finds the idempotency keys even if their workers are gone. */
-    private long eraseFound(Selection selection, Set<String> found, Set<String> namesakes) {
-        Set<String> spared = new HashSet<>(namesakes);
-        Set<String> erased = eraseInPages(selection, found, spared, false);
-        erased.addAll(rosters.dropLeftovers(selection.names(), spared));
+    /**
+     * @param isByName whether the idempotency keys of all matching names go, and not only those of the found ones
+     * @param later the names of ended workers that have enlisted too late
+     */
+    private long erase(Selection selection, Set<String> found, boolean isByName, Set<String> later) {
+        if (!isByName && !found.isEmpty()) {
+            // Once the workers are gone, a retry of this selection could not find their keys
+            var _ = rosters.dropLeftovers(NameFilter.of(found), namesakes(selection.named(found)));
+        }
+        Set<String> spared = new HashSet<>(later);
+        // Sorted by roster, because each command reads all dead letters and keys of its roster
+        found.stream().collect(Collectors.groupingBy(rosters::key)).values().stream()
+                .flatMap(List::stream)
+                .gather(Gatherers.windowFixed(NameFilter.SHORT_LIST))
+                .forEach(page -> spared.addAll(erasePage(selection.named(page))));
+        Set<String> erased = new HashSet<>(found);
+        if (isByName || !found.isEmpty()) {
+            erased.addAll(rosters.dropLeftovers(isByName ? selection.names() : NameFilter.of(found), spared));
+        }
+        erased.removeAll(spared);
         return erased.size();
     }
 
-    /** Only their rows tell which names are selected. So the rows go last, or a retry could not find the keys. */
-    private long eraseWithKeysFirst(Selection selection, Set<String> found) {
-        Set<String> ended = eraseInPages(selection, found, new HashSet<>(), true);
-        if (!ended.isEmpty()) {
-            var _ = rosters.dropLeftovers(NameFilter.of(ended), Set.of());
-            var _ = eraseInPages(Selection.ALL.inCondition(Condition.ENDED, 0, 0), ended, new HashSet<>(), false);
-        }
-        return ended.size();
-    }
-
-    /** Returns the erased names. Adds those to {@code spared} whose latest worker is not selected. */
-    private Set<String> eraseInPages(Selection selection, Set<String> names, Set<String> spared, boolean keepsRows) {
-        Set<String> erased = new HashSet<>(names);
-        // Sorted by roster, because each command reads all dead letters and keys of its roster
-        names.stream().collect(Collectors.groupingBy(rosters::key)).values().stream()
-                .flatMap(List::stream)
-                .gather(Gatherers.windowFixed(NameFilter.SHORT_LIST))
-                .forEach(page -> erasePage(selection.named(page), spared, keepsRows));
-        erased.removeAll(spared);
-        return erased;
-    }
-
-    private void erasePage(Selection page, Set<String> spared, boolean keepsRows) {
-        if (!page.isByName()) {
-            spared.addAll(rosters.finder().names(page, Which.NAMESAKES));
-        }
-        Predicate<String> isErased = Predicate.not(spared::contains);
-        Map<String, List<UUID>> followUps = rosters.dropWaitingChanges(
-                page.names().list().stream().filter(isErased).toList());
-        rosters.change(page, part -> {
-            List<String> names = part.names().list().stream().filter(isErased).toList();
-            List<UUID> ids = names.stream()
+    /** Returns the spared names. */
+    private Set<String> erasePage(Selection page) {
+        Set<String> spared = namesakes(page);
+        List<String> names = page.names().list().stream()
+                .filter(Predicate.not(spared::contains))
+                .toList();
+        Map<String, List<UUID>> followUps = rosters.dropWaitingChanges(names);
+        int erased = rosters.change(page, part -> {
+            List<UUID> ids = part.names().list().stream()
                     .flatMap(name -> followUps.getOrDefault(name, List.of()).stream())
                     .toList();
             return new WorkerCommand.EraseWorkers(
-                    UUID.randomUUID(),
-                    new CommandHandler.Erase(rosters.kind().name(), part, names, ids, keepsRows),
-                    clock.millis());
+                    UUID.randomUUID(), rosters.kind().name(), part, ids, clock.millis());
         });
+        return erased == names.size() ? spared : namesakes(page); // a worker has changed meanwhile
+    }
+
+    private Set<String> namesakes(Selection listed) {
+        return listed.isByName() ? Set.of() : Set.copyOf(rosters.finder().names(listed, Which.NAMESAKES));
     }
 
     private long askingForRetry(String subject, LongSupplier steps) {

@@ -22,7 +22,7 @@ public final class QueryGate {
     private static final Duration MAX_PAUSE = Duration.ofMillis(25);
     private static final Duration QUICK_BATCH = Duration.ofMillis(2);
 
-    /** A batch that takes longer waits for an owner that does not answer. It must not stop the other kinds. */
+    /** The longest wait for the batch of another kind. Otherwise an owner that does not answer would stop all kinds. */
     private static final Duration STALLED_BATCH = Duration.ofMillis(500);
 
     private record Queue(String kind, boolean isSlow) {}
@@ -33,8 +33,8 @@ public final class QueryGate {
     private final Semaphore batches = new Semaphore(1, true);
 
     /**
-     * Runs the slow queries of a kind one after the other, and so the quick ones. If all waiting queries made progress
-     * instead, none would be answered in time.
+     * Each kind has a queue for its slow queries, and one for the rest. Each queue runs one query at a time, because if
+     * all waiting queries made progress, none would be answered in time.
      *
      * @throws WorkersUnavailableException if the query has waited too long
      */

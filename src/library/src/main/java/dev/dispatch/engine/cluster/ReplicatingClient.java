@@ -243,8 +243,10 @@ public class ReplicatingClient implements RosterClient {
     public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
         long start = nanoTime().getAsLong();
         RosterQuery<R> sent = ifCompared(awaitPermit(start), query);
-        List<String> owners = query.isScan() ? ownersOf(keys) : List.of();
-        BooleanSupplier mayBeLost = () -> !ownersOf(keys).equals(owners);
+        // A copy of a late scan would only add to the load, unless a roster has moved
+        boolean isScan = query instanceof RosterQuery.FindHits || query instanceof RosterQuery.FindNames;
+        List<String> owners = isScan ? ownersOf(keys) : List.of();
+        BooleanSupplier mayBeLost = () -> !isScan || !ownersOf(keys).equals(owners);
         if (keys.size() == 1) { // takes a fraction of the time
             int key = keys.iterator().next();
             R answer = this.<@Nullable R>await(

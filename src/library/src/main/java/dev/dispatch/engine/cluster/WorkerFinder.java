@@ -65,9 +65,9 @@ public record WorkerFinder(String kind, RosterClient client, QueryGate gate) {
                         : page(client.keys(), search, paging.offset(), paging.size()));
     }
 
-    /** A list of names needs no scan, and so no gate. */
+    /** A short list of names needs no scan, and so no gate. */
     private <T> T admit(Selection selection, boolean isSlow, Supplier<T> query) {
-        return selection.names().isListed() ? query.get() : gate.admit(kind, isSlow, query);
+        return selection.names().shortened().isListed() ? query.get() : gate.admit(kind, isSlow, query);
     }
 
     private Page pageByInstance(Search search, Paging paging) {

@@ -152,9 +152,9 @@ record ActionsController(KindLookup kinds) {
     }
 
     /**
-     * Calls {@code Workers.erase} for the body {@code {"name": "Ada"}}, and answers 204. For the body of an action, it
-     * calls {@code eraseAll}, and answers under how many names something was kept. {@code atMost} counts only the
-     * living workers, and {@code names} may come with the status {@code ended}.
+     * Erases the workers that the body of an action selects, and answers under how many names something was kept. For
+     * the body {@code {"name": "Ada"}}, it answers 204. {@code atMost} counts only the living workers, and
+     * {@code names} may come with the status {@code ended}.
      */
     ServerResponse erase(ServerRequest request) throws IOException {
         Map<String, String> guards = Http.parameters(request, "atMost", "until");

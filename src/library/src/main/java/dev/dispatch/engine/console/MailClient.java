@@ -14,22 +14,26 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.query.MessageSelection;
 import dev.dispatch.engine.model.query.NameFilter;
+import dev.dispatch.engine.model.query.SearchText;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.util.Assert;
 
 /**
  * Reads and changes the messages of a kind across its rosters.
@@ -57,10 +61,28 @@ record MailClient(
                 null);
     }
 
-    MailClient limitedTo(Map<Integer, Set<UUID>> ids) {
-        Map<Integer, Set<UUID>> some = new HashMap<>(ids);
-        some.values().removeIf(Set::isEmpty); // a selection without ids has all messages
-        return new MailClient(rosters, storedBodies, batchSize, some);
+    /**
+     * Returns a client that sees only the dead letters whose JSON contains a text, or all if the text is null. A
+     * command cannot carry the text instead, because a roster lacks the JSON that has moved to the store.
+     */
+    static MailClient searching(KindClient<?> kind, MessageSelection selection, @Nullable String text) {
+        MailClient all = new MailClient(kind);
+        if (text == null) {
+            return all;
+        }
+        Assert.isTrue(!text.isEmpty(), "body must not be empty");
+        SearchText search = QueryParameters.jsonText("body", text);
+        Map<Integer, Set<UUID>> matches = new HashMap<>();
+        BiConsumer<Integer, Set<UUID>> add =
+                (key, ids) -> matches.computeIfAbsent(key, _ -> new HashSet<>()).addAll(ids);
+        // The rosters first, because a body can move from there to the store meanwhile
+        kind.query(kind.keys(), new MailQueries.SearchBodies(selection, search))
+                .forEach((key, ids) -> add.accept(key, ids.all()));
+        kind.storeReader()
+                .ifPresent(store ->
+                        store.searchDeadLetters(kind.kind().name(), search).forEach(add));
+        matches.values().removeIf(Set::isEmpty); // a selection without ids has all messages
+        return new MailClient(all.rosters, all.storedBodies, all.batchSize, matches);
     }
 
     /** {@code latestAt} is when the latest of all selected dead letters became one. */

@@ -74,7 +74,7 @@ record MessageActionsController(KindLookup kinds) {
                             .formatted(kind.name()));
         }
         MailClient mail =
-                DeadLetterSearch.narrow(client, selection, body.path("body").stringValue(null));
+                MailClient.searching(client, selection, body.path("body").stringValue(null));
         return audited(
                 request,
                 "retried",
@@ -90,7 +90,7 @@ record MessageActionsController(KindLookup kinds) {
         JsonNode body = Http.body(request, MAX_BODY_BYTES);
         MessageSelection selection = selection(request, body);
         MailClient mail =
-                DeadLetterSearch.narrow(client, selection, body.path("body").stringValue(null));
+                MailClient.searching(client, selection, body.path("body").stringValue(null));
         return audited(request, "discarded", describe(request, selection, body), () -> mail.discard(selection));
     }
 

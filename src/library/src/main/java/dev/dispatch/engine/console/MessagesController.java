@@ -67,7 +67,7 @@ record MessagesController(KindLookup kinds) {
                 "Only the latest " + MAX_DEAD_LETTERS
                         + " dead letters are listed. Find others by name, search or body");
         MessageSelection selection = MessageSelection.deadLetters(QueryParameters.names(parameters));
-        MailClient.DeadLetters found = DeadLetterSearch.narrow(kind, selection, parameters.get("body"))
+        MailClient.DeadLetters found = MailClient.searching(kind, selection, parameters.get("body"))
                 .deadLetters(selection, page.offset(), page.size());
         List<MessageResource> content = found.page().stream()
                 .map(each -> MessageResource.of(each, Status.DEAD))

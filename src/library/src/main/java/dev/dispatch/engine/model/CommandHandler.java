@@ -16,7 +16,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.IntSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -276,24 +275,22 @@ public final class CommandHandler {
     }
 
     /**
-     * Terminates workers if they live, and drops all that the roster has of their names. Only the tombstones stay,
-     * which have hashes of the names. Idempotent for each command id.
+     * Terminates the listed workers if they live, and drops all that the roster has of their names. Only the tombstones
+     * stay, which have hashes of the names. Returns the number of these names.
+     *
+     * @param spared of these names, only the selected ones among their earlier workers go
+     * @param followUps the ids of the follow-ups for these workers that the caller has removed from their sources. They
+     *     count as applied, because their delivery may be under way
      */
-    public int erase(UUID command, Erase erase, long now) {
-        return population.processed.once(command, () -> {
-            erase.followUps().forEach(id -> population.processed.record(id, 1));
-            // A namesake may have enlisted since the caller has looked
-            Set<String> names = new LinkedHashSet<>(erase.names());
-            names.removeIf(name -> Stream.ofNullable(workers.snapshotOf(name))
-                    .anyMatch(living -> living.enlistedAt() > erase.selection().enlistedUntil()));
-            mail.erase(erase.kind(), names, now); // first, so that no message becomes a dead letter
-            new RosterSearch(workers, Selection.ALL.named(names)).slots().forEach(slot -> terminate(slot, now));
-            statistics.forgetEnds(erase.selection().endedMatcher().or(ended -> names.contains(ended.name())));
-            if (!erase.keepsRows()) {
-                names.forEach(changes::erased);
-            }
-            return names.size();
-        });
+    int erase(String kind, Selection listed, List<String> spared, List<UUID> followUps, long now) {
+        followUps.forEach(id -> population.processed.record(id, 1));
+        Set<String> names = new LinkedHashSet<>(listed.names().list());
+        spared.forEach(names::remove);
+        mail.erase(kind, names, now); // first, so that no message becomes a dead letter
+        new RosterSearch(workers, Selection.ALL.named(names)).slots().forEach(slot -> terminate(slot, now));
+        statistics.forgetEnds(listed.endedMatcher().or(ended -> names.contains(ended.name())));
+        names.forEach(changes::erased);
+        return names.size();
     }
 
     /** Delays the next attempt, so that the caller of a refused update can retry before it. */
@@ -327,17 +324,6 @@ public final class CommandHandler {
         population.processed.record(command, answer.ordinal());
         return answer;
     }
-
-    /**
-     * What to erase in a roster.
-     *
-     * @param selection also drops the ended workers whose names a later worker has taken
-     * @param followUps the ids of the follow-ups for these names that the caller has removed from their sources. They
-     *     count as applied, because their delivery may be under way
-     * @param keepsRows whether the store keeps the ended workers for now
-     */
-    public record Erase(
-            String kind, Selection selection, List<String> names, List<UUID> followUps, boolean keepsRows) {}
 
     /**
      * The deadline that a worker gets because a deploy has changed its schedule.

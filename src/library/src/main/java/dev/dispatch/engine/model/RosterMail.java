@@ -11,6 +11,7 @@ import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.mailbox.UsedKeys;
 import dev.dispatch.engine.model.memory.UnsavedMail;
+import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.roster.NameIndex;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.storeless.FollowUps;
@@ -607,7 +608,7 @@ public final class RosterMail {
                 .forEach(reply -> replies.remove(reply.message()));
         turnLoop.forgetEvents(names);
         keys.removeAll(names);
-        for (FollowUp followUp : followUps.allFor(kind, names::contains)) {
+        for (FollowUp followUp : followUps.allFor(kind, NameFilter.of(names))) {
             followUps.remove(followUp.id());
             population.processed.record(followUp.id(), 1); // its delivery may be under way
         }

@@ -427,7 +427,9 @@ public final class SaveLog {
     }
 
     Stream<WorkerSnapshot> unsavedEnds() {
-        return queued.values().stream().map(Change::ended).filter(Objects::nonNull);
+        return Stream.concat(queued.values().stream(), rejected.values().stream())
+                .map(Change::ended)
+                .filter(Objects::nonNull);
     }
 
     boolean isErasing(String name) {

@@ -213,8 +213,10 @@ public final class WorkerRoster {
         if (answer != null) {
             return answer;
         }
-        if (selection.isByName()) {
-            mail.terminateSuccessors(selection.names().matcher(), now);
+        if (selection.condition() == Selection.Condition.ANY && !selection.readsStates()) {
+            mail.terminateSuccessors(
+                    selection.names().matcher().and(name -> lastEndedEnlistment(name) <= selection.enlistedUntil()),
+                    now);
         }
         List<Integer> slots = new RosterSearch(workers, selection).slots();
         for (int slot : slots) {
@@ -223,6 +225,12 @@ public final class WorkerRoster {
         // afterwards, because an empty roster may get no other command that would drop what is over the limit
         population.tombstones.expire(now);
         return population.processed.record(command, slots.size());
+    }
+
+    /** See {@link CommandHandler#erase}. It spares the {@link #namesakes}. Idempotent for each command id. */
+    public int erase(UUID command, String kind, Selection listed, List<UUID> followUps, long now) {
+        return population.processed.once(
+                command, () -> commands.erase(kind, listed, namesakes(listed), followUps, now));
     }
 
     // Messages

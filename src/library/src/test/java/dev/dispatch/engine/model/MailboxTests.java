@@ -344,7 +344,7 @@ class MailboxTests {
         send("b");
         roster.saveLog().reject(List.of(new RejectedWorker("Ada", "too long")));
 
-        roster.commands().erase(UUID.randomUUID(), Selections.erasing("notes", "Ada"), now);
+        roster.erase(UUID.randomUUID(), "notes", Selection.of("Ada"), List.of(), now);
         roster = copy();
 
         OutboxReceipt row = new OutboxReceipt("Ada", 1, now);

@@ -469,7 +469,7 @@ class WorkerStoreTests {
         review();
         enlist(FIRST, "w", 1);
         IntStream.range(0, 3).forEach(check -> review());
-        roster(FIRST).commands().erase(UUID.randomUUID(), Selections.erasing(FIRST.kind(), "w0"), LONG_AGO);
+        roster(FIRST).erase(UUID.randomUUID(), FIRST.kind(), Selection.of("w0"), List.of(), LONG_AGO);
         review();
         commits.set(0);
 
@@ -485,7 +485,7 @@ class WorkerStoreTests {
         enlist(FIRST, "w", 1);
         review();
 
-        roster(FIRST).commands().erase(UUID.randomUUID(), Selections.erasing(FIRST.kind(), "w0"), LONG_AGO);
+        roster(FIRST).erase(UUID.randomUUID(), FIRST.kind(), Selection.of("w0"), List.of(), LONG_AGO);
         enlist(FIRST, "w", 1);
         review();
 

@@ -13,9 +13,11 @@ import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.MessageFailedException;
+import dev.dispatch.worker.OnCommit;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.WorkerMessage;
+import dev.dispatch.worker.WorkerQuery;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.nio.file.Path;
@@ -140,6 +142,8 @@ class ErasureTests {
         Workers<Customer> customers = start(shop().storingIn(pool));
         customers.call("adam", new Mail("adam@example.com", Effect.ARRIVES, "key"));
         plantEverywhere(customers);
+        OnCommit<Customer> later = customers.onCommit();
+        transaction(pool).executeWithoutResult(_ -> later.send(ADA, new Mail(Effect.ARRIVES))); // waits for room
         for (int mail = 0; mail < 10; mail++) {
             customers.call("mail " + mail, new Mail(MARKER, mail < 8 ? Effect.FINISHES : Effect.ARRIVES, MARKER));
         }
@@ -196,6 +200,39 @@ class ErasureTests {
         assertThat(customers.eraseAll(all().where("email", MARKER))).isOne();
 
         assertThat(tablesWithMarker(store)).isEmpty();
+    }
+
+    @Test
+    void retryOfAQueryByAStatusCompletesTheErasure() {
+        DataSource pool = dispatch.pool(dispatch.memoryDatabase());
+        JdbcTemplate store = new JdbcTemplate(pool);
+        Workers<Customer> customers = start(shop().storingIn(pool));
+        plantEverywhere(customers);
+        WorkerQuery paused = all().status(WorkerQuery.Condition.PAUSED);
+        store.execute("CREATE TABLE audit AS SELECT digest, kind FROM dispatch_keys");
+        store.execute("ALTER TABLE audit ADD FOREIGN KEY (digest, kind) REFERENCES dispatch_keys (digest, kind)");
+        assertThatThrownBy(() -> customers.eraseAll(paused)).hasMessageContaining("erase again");
+        store.execute("DROP TABLE audit");
+
+        assertThat(customers.eraseAll(paused)).isOne();
+
+        assertThat(tablesWithMarker(store)).isEmpty();
+    }
+
+    @Test
+    void queryFindsAWorkerWhoseEnlistmentHasJustCommitted() {
+        DataSource pool = dispatch.pool(dispatch.memoryDatabase());
+        Workers<Customer> customers = start(shop().storingIn(pool));
+
+        for (int tenant = 0; tenant < 50; tenant++) {
+            String prefix = tenant + "/";
+            transaction(pool)
+                    .executeWithoutResult(_ -> customers.onCommit().enlist(prefix + ADA, new Customer(MARKER)));
+
+            assertThat(customers.eraseAll(all().nameStartsWith(prefix))).isOne();
+        }
+
+        assertThat(tablesWithMarker(new JdbcTemplate(pool))).isEmpty();
     }
 
     @Test

@@ -178,7 +178,7 @@ public interface FollowUpCommand extends RosterCommand<Integer> {
     record FindFor(String kind, NameFilter names) implements RosterQuery<Forget> {
         @Override
         public Forget run(WorkerRoster roster) {
-            return Forget.of(roster.mail().followUps().allFor(kind, names.matcher()));
+            return Forget.of(roster.mail().followUps().allFor(kind, names));
         }
     }
 

@@ -12,20 +12,10 @@ import java.util.UUID;
 
 /** A command that changes nothing, so that only the owner of a roster executes it. */
 public interface RosterQuery<R> extends RosterCommand<R>, ReadOnly {
-    /** Whether it may read all workers of a roster. A copy of such a query would only make it later. */
-    default boolean isScan() {
-        return false;
-    }
-
     record FindHits(Search search) implements RosterQuery<Result> {
         @Override
         public Result run(WorkerRoster roster) {
             return roster.search(search);
-        }
-
-        @Override
-        public boolean isScan() {
-            return !search.selection().names().isListed();
         }
     }
 
@@ -53,11 +43,6 @@ public interface RosterQuery<R> extends RosterCommand<R>, ReadOnly {
                         case KEPT -> roster.keptNames(selection);
                         case NAMESAKES -> roster.namesakes(selection);
                     });
-        }
-
-        @Override
-        public boolean isScan() {
-            return !selection.names().isListed();
         }
     }
 

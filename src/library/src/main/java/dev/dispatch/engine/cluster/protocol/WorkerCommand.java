@@ -7,7 +7,6 @@ import dev.dispatch.engine.member.MemberConfig;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.history.RosterOverview;
-import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.query.Search.Result;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.ProcessedCommands;
@@ -224,21 +223,22 @@ public interface WorkerCommand {
         }
     }
 
-    /** Erases workers; see {@link CommandHandler#erase}. */
-    record EraseWorkers(UUID command, CommandHandler.Erase erase, long now) implements RosterCommand<Integer> {
+    /** Erases workers; see {@link WorkerRoster#erase}. */
+    record EraseWorkers(UUID command, String kind, Selection listed, List<UUID> followUps, long now)
+            implements RosterCommand<Integer> {
         @Override
         public EraseWorkers at(long ownerTime) {
-            return new EraseWorkers(command, erase, ownerTime);
+            return new EraseWorkers(command, kind, listed, followUps, ownerTime);
         }
 
         @Override
         public Integer run(WorkerRoster roster) {
-            return roster.commands().erase(command, erase, now);
+            return roster.erase(command, kind, listed, followUps, now);
         }
 
         @Override
         public Predicate<String> affectedNames() {
-            return NameFilter.of(erase.names()).matcher();
+            return listed.names().matcher();
         }
 
         @Override

@@ -132,7 +132,6 @@ public final class WorkerProtocol {
                 recordType("dispatch.forget-follow-ups", FollowUpCommand.Forget.class),
                 recordType("dispatch.find-follow-ups-for", FollowUpCommand.FindFor.class),
                 recordType("dispatch.erase-workers", WorkerCommand.EraseWorkers.class),
-                recordType("dispatch.erase", CommandHandler.Erase.class),
                 recordType("dispatch.erasure", Erasure.class),
                 recordType("dispatch.worker-id", WorkerId.class),
                 recordType("dispatch.timed", WorkerCommand.Timed.class),

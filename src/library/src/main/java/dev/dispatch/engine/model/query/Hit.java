@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * A worker that a {@link Search} has found, with its sort key.
  *
  * @param rank the key, unless the order is by a field
- * @param value of that field
+ * @param value the key, if the order is by a field
  * @param worker null unless the search has asked for it
  */
 public record Hit(

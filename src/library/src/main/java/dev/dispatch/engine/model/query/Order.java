@@ -25,7 +25,7 @@ public record Order(Key key, @Nullable StateField field, boolean isDescending) i
         ENLISTMENT,
         /** The attempts that have failed in a row, of the turn or else of the next message. */
         FAILURES,
-        /** The most failures first, but with names from A to Z. */
+        /** The most failures first. Unlike in the descending order of {@link #FAILURES}, names run from A to Z. */
         HEALTH,
         PAUSED,
         FIELD

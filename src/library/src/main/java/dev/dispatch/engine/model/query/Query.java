@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a {@code WorkerQuery} holds. A query belongs to no kind, so the fields of the state are still named as in Java.
- * The selection and the order get them when the query runs.
+ * The kind that runs the query translates them.
  *
  * @param key null until an order is chosen
  */

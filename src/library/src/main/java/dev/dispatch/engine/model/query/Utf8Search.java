@@ -9,6 +9,9 @@ import java.util.function.Predicate;
  * state of a kind.
  */
 final class Utf8Search implements Predicate<byte[]> {
+    private static final String ESCAPES = "\"\\/bfnrt";
+    private static final String ESCAPED = "\"\\/\b\f\n\r\t";
+
     private final List<String> spellings;
     private final boolean resolvesEscapes;
 
@@ -78,11 +81,12 @@ final class Utf8Search implements Predicate<byte[]> {
         if (utf8[at] != '\\' || !resolvesEscapes) {
             return Math.max(1, Integer.numberOfLeadingZeros(~utf8[at] << 24)); // the leading ones give the length
         }
-        if (utf8[at + 1] != 'u') {
-            return 2;
+        if (!isUnicodeEscape(utf8, at)) {
+            // Somebody may have edited a stored state by hand
+            return at + 1 < utf8.length && ESCAPES.indexOf(utf8[at + 1]) >= 0 ? 2 : 1;
         }
-        boolean isPair =
-                Character.isHighSurrogate(escapedAt(utf8, at)) && Character.isLowSurrogate(escapedAt(utf8, at + 6));
+        boolean isPair = isUnicodeEscape(utf8, at + 6)
+                && Character.isSurrogatePair(escapedAt(utf8, at), escapedAt(utf8, at + 6));
         return isPair ? 12 : 6;
     }
 
@@ -97,16 +101,19 @@ final class Utf8Search implements Predicate<byte[]> {
         }
         return switch (length) {
             case 1 -> utf8[at];
-            case 2 -> "\"\\/\b\f\n\r\t".charAt("\"\\/bfnrt".indexOf(utf8[at + 1]));
+            case 2 -> ESCAPED.charAt(ESCAPES.indexOf(utf8[at + 1]));
             case 6 -> escapedAt(utf8, at);
             default -> Character.toCodePoint(escapedAt(utf8, at), escapedAt(utf8, at + 6));
         };
     }
 
-    /** The character of an escape with four hexadecimal digits; 0 if there is none. */
+    private static boolean isUnicodeEscape(byte[] json, int at) {
+        return at + 6 <= json.length && json[at] == '\\' && json[at + 1] == 'u';
+    }
+
     private static char escapedAt(byte[] json, int at) {
         int character = 0;
-        for (int digit = 2; digit < 6 && json[at] == '\\' && json[at + 1] == 'u'; digit++) {
+        for (int digit = 2; digit < 6; digit++) {
             character = 16 * character + Character.digit(json[at + digit], 16);
         }
         return (char) character;

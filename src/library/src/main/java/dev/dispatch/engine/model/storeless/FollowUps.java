@@ -2,6 +2,7 @@ package dev.dispatch.engine.model.storeless;
 
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.mailbox.UsedKeys;
+import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.OutboxRow;
@@ -97,8 +98,14 @@ public final class FollowUps {
     }
 
     /** The follow-ups that wait for some workers of a kind. */
-    public List<FollowUp> allFor(String kind, Predicate<String> names) {
-        return all().filter(each -> each.isFor(kind, names)).toList();
+    public List<FollowUp> allFor(String kind, NameFilter names) {
+        Predicate<String> isSelected = names.matcher();
+        Stream<FollowUp> candidates = names.isListed()
+                ? names.list().stream()
+                        .flatMap(name -> Stream.ofNullable(byTarget.get(new Target(kind, name))))
+                        .flatMap(Deque::stream)
+                : all();
+        return candidates.filter(each -> each.isFor(kind, isSelected)).toList();
     }
 
     /**

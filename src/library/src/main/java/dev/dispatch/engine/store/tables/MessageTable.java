@@ -16,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -31,7 +30,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
  * <p>Messages have a table of their own, because the cost of a message must not grow with the length of its mailbox.
  */
 final class MessageTable {
-    private static final int SEARCHED_BODIES = 100;
+    private static final int READ_BODIES = 100;
 
     private static final String COLUMNS =
             "id, kind, roster, arrival, name, status, message_type, body, idempotency_key, sent_at, trace, due_at, failures, failing_since, failure";
@@ -122,22 +121,25 @@ final class MessageTable {
                 roster.key()));
     }
 
-    /** By roster, the ids of the dead letters whose JSON contains a text. */
-    static Map<Integer, Set<UUID>> searchDeadLetters(JdbcTemplate jdbc, String kind, SearchText text) {
+    /** The rosters of the dead letters whose JSON may contain a text, by their ids. */
+    static Map<UUID, Integer> findDeadLetters(Database database, String kind, SearchText text) {
         List<Object> values = new ArrayList<>(List.of(kind));
         String select = "SELECT roster, id FROM dispatch_messages WHERE kind = ? AND status IN ('DEAD', 'UNCHECKED')"
                 + SqlPrefilter.ofText("body", text, values);
-        Map<UUID, Integer> rosters = new HashMap<>();
-        JdbcClient.create(jdbc).sql(select).params(values).query(row -> {
-            rosters.put(readId(row), row.getInt("roster"));
-        });
-        Predicate<byte[]> matches = text.jsonMatcher();
-        return rosters.keySet().stream()
-                .gather(Gatherers.windowFixed(SEARCHED_BODIES))
-                .flatMap(ids -> findBodies(jdbc, ids).entrySet().stream())
+        return database
+                .query(jdbc -> jdbc.query(
+                        select, (row, index) -> Map.entry(readId(row), row.getInt("roster")), values.toArray()))
+                .stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    static List<UUID> filterByBody(Database database, List<UUID> ids, Predicate<byte[]> matches) {
+        return database.query(jdbc -> ids.stream()
+                .gather(Gatherers.windowFixed(READ_BODIES))
+                .flatMap(some -> findBodies(jdbc, some).entrySet().stream())
                 .filter(body -> matches.test(body.getValue()))
                 .map(Map.Entry::getKey)
-                .collect(Collectors.groupingBy(id -> Objects.requireNonNull(rosters.get(id)), Collectors.toSet()));
+                .toList());
     }
 
     /** The bodies of those messages that the table has. */

@@ -18,12 +18,14 @@ import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 
 /**
  * Looks up what only the store knows: ended workers, the bodies of dead letters, and the backlog of the outbox.
@@ -32,6 +34,7 @@ import java.util.stream.Collectors;
 public final class StoreReader {
 
     private static final int MAX_LISTED = 10_000;
+    private static final int SEARCHED_BODIES = 2_000;
 
     private final Database database;
     private final WorkerQueries queries;
@@ -59,11 +62,8 @@ public final class StoreReader {
     public Optional<WorkerSnapshot> findEnded(String kind, int roster, String name, long since) {
         Supplier<Optional<WorkerSnapshot>> query =
                 () -> new WorkerQueries(pooled).find(new RosterId(kind, roster), name);
-        // A database may refuse NUL as a parameter
-        return name.contains("\0")
-                ? Optional.empty()
-                : lookUp(endLookups, () -> pooled.retryOnce(query))
-                        .filter(worker -> !worker.isAlive() && worker.endedAt() >= since);
+        return lookUp(endLookups, () -> pooled.retryOnce(query))
+                .filter(worker -> !worker.isAlive() && worker.endedAt() >= since);
     }
 
     /**
@@ -82,7 +82,7 @@ public final class StoreReader {
                 .collect(Collectors.toSet());
     }
 
-    /** Each step is a lookup of its own, so that a long scan neither times out nor holds up the other lookups. */
+    /** Each step is a lookup of its own, so that other lookups can run in between. */
     private List<End> ends(String kind, Selection selection, long since, int limit) {
         List<End> ends = new ArrayList<>();
         End last = selection.includesEnded() ? new End(Long.MAX_VALUE, RosterPages.BEFORE_TEXTS) : null;
@@ -109,7 +109,12 @@ public final class StoreReader {
 
     /** By roster, the ids of the dead letters whose JSON contains a text. Fails as {@link #findEnded} does. */
     public Map<Integer, Set<UUID>> searchDeadLetters(String kind, SearchText text) {
-        return lookUp(lookups, () -> database.query(jdbc -> MessageTable.searchDeadLetters(jdbc, kind, text)));
+        Map<UUID, Integer> rosters = lookUp(lookups, () -> MessageTable.findDeadLetters(database, kind, text));
+        return rosters.keySet().stream()
+                .gather(Gatherers.windowFixed(SEARCHED_BODIES))
+                .flatMap(ids ->
+                        lookUp(lookups, () -> MessageTable.filterByBody(database, ids, text.jsonMatcher())).stream())
+                .collect(Collectors.groupingBy(id -> Objects.requireNonNull(rosters.get(id)), Collectors.toSet()));
     }
 
     /**

@@ -31,6 +31,7 @@ class SearchTextTests {
             "27\\" matt"         | 27\\" matt        | true
             "a\\/b"              | a/b               | true
             "a\\uD800"           | b                 | false
+            "C:\\x\\u1\\          | c:\\x\\u1\\        | true
             {}                   | []                | false
             "Ada"                | A.a               | false
             12                   | 123               | false
