@@ -14,8 +14,8 @@ import dev.dispatch.engine.store.outbox.table.OutboxLookups;
 import dev.dispatch.engine.store.outbox.table.OutboxTable;
 import dev.dispatch.engine.store.outbox.table.OutboxTable.Backlog;
 import dev.dispatch.engine.store.tables.WorkerQueries.End;
+import dev.dispatch.engine.store.tables.WorkerQueries.Step;
 import dev.dispatch.worker.WorkersUnavailableException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,9 +23,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 /**
  * Looks up what only the store knows: ended workers, the bodies of dead letters, and the backlog of the outbox.
@@ -34,7 +36,9 @@ import java.util.stream.Gatherers;
 public final class StoreReader {
 
     private static final int MAX_LISTED = 10_000;
-    private static final int SEARCHED_BODIES = 2_000;
+
+    /** One lookup reads at most so many states or messages. */
+    private static final int READ_ROWS = 1_000;
 
     private final Database database;
     private final WorkerQueries queries;
@@ -71,28 +75,33 @@ public final class StoreReader {
      * counted and listed. Fails as {@link #findEnded} does.
      */
     public Page listEnded(String kind, Selection selection, long since, Paging paging) {
-        List<End> ends = ends(kind, selection, since, MAX_LISTED);
+        List<End> ends = ends(kind, selection, since).limit(MAX_LISTED).toList();
         return new Page(lookUp(lookups, () -> queries.read(kind, paging.cut(ends))), ends.size());
     }
 
     /** The names of the selected ended workers, however old. Fails as {@link #findEnded} does. */
     public Set<String> findEndedNames(String kind, Selection selection) {
-        return ends(kind, selection, 0, Integer.MAX_VALUE).stream()
-                .map(End::name)
-                .collect(Collectors.toSet());
+        return ends(kind, selection, 0).map(End::name).collect(Collectors.toSet());
     }
 
-    /** Each step is a lookup of its own, so that other lookups can run in between. */
-    private List<End> ends(String kind, Selection selection, long since, int limit) {
-        List<End> ends = new ArrayList<>();
-        End last = selection.includesEnded() ? new End(Long.MAX_VALUE, RosterPages.BEFORE_TEXTS) : null;
-        while (last != null && ends.size() < limit) {
-            End before = last;
-            WorkerQueries.Step step = lookUp(lookups, () -> queries.findEnds(kind, selection, since, before));
-            ends.addAll(step.matches());
-            last = step.last();
-        }
-        return ends.subList(0, Math.min(limit, ends.size()));
+    /** Scans lazily. Each step is a lookup of its own, so that other lookups can run in between. */
+    private Stream<End> ends(String kind, Selection selection, long since) {
+        Predicate<String> hasName = selection.names().matcher();
+        Predicate<WorkerSnapshot> isSelected = selection.endedMatcher();
+        Step start = new Step(List.of(), selection.includesEnded() ? new End(Long.MAX_VALUE, "") : null);
+        return Stream.iterate(
+                        start,
+                        Objects::nonNull,
+                        step -> step.last() == null
+                                ? null
+                                : lookUp(lookups, () -> queries.findEnds(kind, selection.names(), since, step.last())))
+                .flatMap(step -> step.ends().stream())
+                .filter(end -> hasName.test(end.name()))
+                .gather(Gatherers.windowFixed(READ_ROWS))
+                // The index is enough, unless the state counts, or a worker may have enlisted too late
+                .flatMap(ends -> selection.readsStates() || ends.getFirst().at() > selection.enlistedUntil()
+                        ? lookUp(lookups, () -> queries.filter(kind, ends, isSelected)).stream()
+                        : ends.stream());
     }
 
     /** What waits in the outbox, for all kinds. Fails as {@link #findEnded} does. */
@@ -111,7 +120,7 @@ public final class StoreReader {
     public Map<Integer, Set<UUID>> searchDeadLetters(String kind, SearchText text) {
         Map<UUID, Integer> rosters = lookUp(lookups, () -> MessageTable.findDeadLetters(database, kind, text));
         return rosters.keySet().stream()
-                .gather(Gatherers.windowFixed(SEARCHED_BODIES))
+                .gather(Gatherers.windowFixed(READ_ROWS))
                 .flatMap(ids ->
                         lookUp(lookups, () -> MessageTable.filterByBody(database, ids, text.jsonMatcher())).stream())
                 .collect(Collectors.groupingBy(id -> Objects.requireNonNull(rosters.get(id)), Collectors.toSet()));

@@ -2,7 +2,7 @@ package dev.dispatch.engine.store.tables;
 
 import static dev.dispatch.engine.store.tables.WorkerColumn.UPSERT;
 
-import dev.dispatch.engine.model.query.Selection;
+import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.sql.Database;
@@ -21,13 +21,12 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 public final class WorkerQueries {
     private static final int SAMPLE_SIZE = 20;
     private static final int SCANNED_NAMES = 10_000;
-    private static final int SCANNED_STATES = 1_000;
     private static final int READ_ROWS = 100;
 
     record End(long at, String name) {}
 
     /** {@code last} is where the scan goes on; null at its end. */
-    record Step(List<End> matches, @Nullable End last) {}
+    record Step(List<End> ends, @Nullable End last) {}
 
     private final Database database;
 
@@ -73,32 +72,33 @@ public final class WorkerQueries {
                 kind));
     }
 
-    /** One step of a scan of the selected workers that have ended at or after {@code since}, the latest first. */
-    Step findEnds(String kind, Selection selection, long since, End before) {
-        int rows = selection.readsStates() ? SCANNED_STATES : SCANNED_NAMES;
-        List<Object> values = new ArrayList<>(List.of(kind, since, before.at(), before.at(), before.name()));
-        String select = "SELECT ended_at, name FROM dispatch_workers WHERE kind = ? AND ended_at >= ? AND ended_at <= ?"
-                + " AND (ended_at < ? OR name < ?)"
-                + SqlPrefilter.ofNames(selection.names(), values)
+    /**
+     * One step of a scan of the workers that have ended at or after {@code since}, the latest first. After a full page,
+     * a step takes all the rest of that millisecond, because a bulk change ends thousands at once.
+     *
+     * @param before has no name if its millisecond is done
+     */
+    Step findEnds(String kind, NameFilter names, long since, End before) {
+        boolean isRest = !before.name().isEmpty();
+        List<Object> values = new ArrayList<>(List.of(kind, before.at(), isRest ? before.name() : since));
+        String select = "SELECT ended_at, name FROM dispatch_workers WHERE kind = ? AND "
+                + (isRest ? "ended_at = ? AND name < ?" : "ended_at < ? AND ended_at >= ?")
+                + SqlPrefilter.ofNames(names, values)
                 + latestEndFirst(database.dialect())
-                + database.dialect().limit(rows);
-        Predicate<String> hasName = selection.names().matcher();
-        Predicate<WorkerSnapshot> isSelected = selection.endedMatcher();
-        return database.query(jdbc -> {
-            List<End> scanned =
-                    jdbc.query(select, (row, index) -> new End(row.getLong(1), row.getString(2)), values.toArray());
-            // The index is enough, unless the state counts, or the worker may have enlisted too late
-            List<End> matches = scanned.stream()
-                    .filter(end -> hasName.test(end.name()))
-                    .gather(Gatherers.windowFixed(READ_ROWS))
-                    .flatMap(ends -> selection.readsStates() || ends.getFirst().at() > selection.enlistedUntil()
-                            ? read(jdbc, kind, ends).stream()
-                                    .filter(isSelected)
-                                    .map(each -> new End(each.endedAt(), each.name()))
-                            : ends.stream())
-                    .toList();
-            return new Step(matches, scanned.size() < rows ? null : scanned.getLast());
-        });
+                + (isRest ? "" : database.dialect().limit(SCANNED_NAMES));
+        List<End> ends = database.query(jdbc ->
+                jdbc.query(select, (row, index) -> new End(row.getLong(1), row.getString(2)), values.toArray()));
+        return new Step(ends, isRest ? new End(before.at(), "") : ends.size() < SCANNED_NAMES ? null : ends.getLast());
+    }
+
+    /** Reads only a few states at a time. */
+    List<End> filter(String kind, List<End> latestFirst, Predicate<WorkerSnapshot> isSelected) {
+        return database.query(jdbc -> latestFirst.stream()
+                .gather(Gatherers.windowFixed(READ_ROWS))
+                .flatMap(ends -> read(jdbc, kind, ends).stream())
+                .filter(isSelected)
+                .map(worker -> new End(worker.endedAt(), worker.name()))
+                .toList());
     }
 
     List<WorkerSnapshot> read(String kind, List<End> latestFirst) {
@@ -106,8 +106,11 @@ public final class WorkerQueries {
     }
 
     private List<WorkerSnapshot> read(JdbcTemplate jdbc, String kind, List<End> latestFirst) {
+        // Within a range of times, the index cannot seek the names
+        String time =
+                latestFirst.getFirst().at() == latestFirst.getLast().at() ? "= :last" : "BETWEEN :first AND :last";
         return JdbcClient.create(jdbc)
-                .sql(UPSERT.select() + "WHERE kind = :kind AND ended_at BETWEEN :first AND :last AND name IN (:names)"
+                .sql(UPSERT.select() + "WHERE kind = :kind AND ended_at " + time + " AND name IN (:names)"
                         + latestEndFirst(database.dialect()))
                 .param("kind", kind)
                 .param("first", latestFirst.getLast().at())

@@ -7,6 +7,7 @@ import dev.dispatch.engine.model.Selections;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.query.Paging;
+import dev.dispatch.engine.model.query.SearchText;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
@@ -467,6 +468,18 @@ class WorkerTableTests {
         assertThat(List.of("Old", "Ada", "C"))
                 .allMatch(
                         name -> reader().findEnded("sites", 5, name, NOW - DAY).isEmpty());
+    }
+
+    @Test
+    void scanOfEndsGoesOnWithinAMillisecondAndAfterIt() {
+        save(IntStream.range(0, 10_300)
+                .mapToObj(each -> ended("w" + each, NOW - each / 10_100))
+                .toArray(WorkerSnapshot[]::new));
+
+        assertThat(reader().findEndedNames("sites", Selection.ALL)).hasSize(10_300);
+        assertThat(reader().findEndedNames(
+                                "sites", Selections.containing("w1").withState(SearchText.of("1"), List.of())))
+                .hasSize(1_411);
     }
 
     @Test
