@@ -232,8 +232,9 @@ public interface Workers<S> {
      *
      * @param number from 0
      * @param size from 1 to 500
-     * @throws WorkersUnavailableException also if the query has waited 5 s for others. At each instance, a kind has two
-     *     queues: one for deep pages and queries with a field, and one for the rest. Each runs one query at a time
+     * @throws WorkersUnavailableException also if the query has waited 10 s for others outside of a turn. At each
+     *     instance, a kind has two queues: one for deep pages and queries with a field, and one for the rest. Each runs
+     *     one query at a time
      * @throws UnreadableStateException if a state on this page does not fit the type
      */
     WorkerPage<S> page(WorkerQuery query, int number, int size);

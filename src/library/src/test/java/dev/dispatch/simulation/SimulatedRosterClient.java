@@ -12,6 +12,7 @@ import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.query.Selection;
+import dev.dispatch.engine.model.roster.CallTimes;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.turn.WorkerKind;
@@ -81,7 +82,7 @@ final class SimulatedRosterClient implements KindConnection<State> {
 
     @Override
     public WorkerFinder finder() {
-        return new WorkerFinder(kind().name(), this, new QueryGate());
+        return new WorkerFinder(kind().name(), this, new QueryGate(), CallTimes.TIMEOUT);
     }
 
     @Override

@@ -306,6 +306,7 @@ class WorkerQueryFieldsTests {
             Map<String, Host> hosts,
             Map<String, Map<String, Integer>> nested,
             Map<String, Object> extras,
+            Map<String, ObjectNode> objects,
             JsonNode tree,
             ObjectNode object) {}
 
@@ -320,6 +321,8 @@ class WorkerQueryFieldsTests {
                         "extras.example.com  {'extras':{'example':[[1],{'com':1}],'example.com':%s,'other':1}}",
                         "extras.a.b.c  {'extras':{'a.b':{'c':%s,'d':{}},'a.b.c':1}}",
                         "extras.a.b.c  {'extras':{'a.b':[1,[2]],'a':{'b.c':%s,'d':1}}}",
+                        "extras.a.b  {'extras':{'a.b':1,'a':{'b':%s}}}",
+                        "objects.k.k  {'objects':{'k':{'k':%s}}}",
                         "tree.a.example.com.b  {'tree':{'a':{'example.com':{'b':%s}}}}",
                         "object.v1.2  {'object':{'v1.2':%s}}")
                 .map(line -> DynamicTest.dynamicTest(line, () -> {
@@ -384,6 +387,15 @@ class WorkerQueryFieldsTests {
         assertThat(names(workers, all().where("version", new Version(1, 10)))).containsExactly("version");
         Stream.of("localDate", "version", "object", "period", "offset", "offsetTime", "hash")
                 .forEach(field -> assertRefused(workers, all().orderBy(field), "has no order"));
+    }
+
+    @Test
+    void dotInTheJsonNameOfAPropertyLeadsNowhere() {
+        record Place(String city) {}
+        record Bill(
+                Place to, @JsonProperty("to.city") @Nullable Object city) {}
+
+        check(workers(Bill.class, PLAIN), "city", List.of("Bern", "Graz"), city -> new Bill(new Place("Graz"), city));
     }
 
     @Test

@@ -20,6 +20,7 @@ import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.query.Search.Result;
 import dev.dispatch.engine.model.query.Selection;
+import dev.dispatch.engine.model.roster.CallTimes;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.NewWorker;
@@ -201,7 +202,9 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
 
     @Override
     public WorkerFinder finder() {
-        return new WorkerFinder(kind.name(), this, accepting().context().queries());
+        // A turn waits until its timeout interrupts it, because a refusal would count as a failed attempt
+        Duration maxWait = CurrentTurn.isPresent() ? Duration.ofDays(1) : CallTimes.TIMEOUT;
+        return new WorkerFinder(kind.name(), this, accepting().context().queries(), maxWait);
     }
 
     @Override

@@ -137,18 +137,20 @@ final class StateFields {
         List<Names> steps = new ArrayList<>();
         JavaType type = state;
         boolean hasDefault = false;
+        boolean endsInKeys = false;
         for (Deque<String> names = new ArrayDeque<>(List.of(path.split("\\.", -1))); !names.isEmpty(); ) {
-            if (hasKeys(type)) {
+            endsInKeys = hasKeys(type);
+            if (endsInKeys) {
                 Assert.isTrue(
                         !type.isMapLikeType() || type.getKeyType().hasRawClass(String.class),
                         "the keys of its map are no strings");
-                type = type.isMapLikeType() ? type.getContentType() : mapper.constructType(Object.class);
+                type = valuesOf(type);
                 // Unless fields of the values follow, the rest is one step. Only the stored keys tell what its dots
                 // mean
                 StringJoiner key = new StringJoiner(".").add(names.remove());
                 while (!names.isEmpty() && !WrittenProperties.isObject(mapper, leafOf(type))) {
                     key.add(names.remove());
-                    type = type.isMapLikeType() ? type.getContentType() : type;
+                    type = hasKeys(type) ? valuesOf(type) : type;
                 }
                 steps.add(new Names(List.of(key.toString())));
                 hasDefault = false;
@@ -171,15 +173,21 @@ final class StateFields {
         Time time = timeOf(stored);
         JsonField.Type strings =
                 time != null ? time.type() : isNumber(boxed(stored)) ? JsonField.Type.NUMBER : JsonField.Type.TEXT;
-        return new Found(new JsonField(steps, strings, constantsOf(boxed(stored)), ifAbsent), boxed(type), stored);
+        return new Found(
+                new JsonField(steps, endsInKeys, strings, constantsOf(boxed(stored)), ifAbsent), boxed(type), stored);
     }
 
     private static boolean hasKeys(JavaType type) {
         return type.isMapLikeType() || isUntyped(type.getRawClass());
     }
 
-    private static JavaType leafOf(JavaType type) {
-        return type.isMapLikeType() ? leafOf(type.getContentType()) : type;
+    private JavaType valuesOf(JavaType keyed) {
+        JavaType values = keyed.isMapLikeType() ? keyed.getContentType() : mapper.constructType(Object.class);
+        return values.isReferenceType() ? values.getContentType() : values;
+    }
+
+    private JavaType leafOf(JavaType type) {
+        return type.isMapLikeType() ? leafOf(valuesOf(type)) : type;
     }
 
     private static Class<?> boxed(JavaType type) {

@@ -25,6 +25,7 @@ final class HitMerge {
     private final Search search;
     private final PriorityQueue<Cursor> cursors = new PriorityQueue<>(this::compare);
     private long matching;
+    private @Nullable Hit last;
 
     HitMerge(
             BiFunction<Set<Integer>, Search, Map<Integer, Result>> rosters,
@@ -33,6 +34,7 @@ final class HitMerge {
             long needed) {
         this.rosters = rosters;
         this.search = search;
+        this.last = search.after();
         // Names are hashed to rosters: the share of one roster in ten thousand exceeds the mean by four deviations
         double mean = (double) needed / keys.size();
         int share = (int) Math.ceil(mean + 4 * Math.sqrt(mean) + 2);
@@ -52,12 +54,25 @@ final class HitMerge {
         List<String> names = new ArrayList<>();
         while (names.size() < count && !cursors.isEmpty()) {
             Cursor first = cursors.remove();
-            names.add(first.head().name());
-            first.taken.add(first.hits.remove().name());
+            last = first.hits.remove();
+            names.add(last.name());
+            first.taken.add(last.name());
             first.wholeHead = null;
             advance(first);
         }
         return names;
+    }
+
+    /** The hit before the next one; null at the start of the order. */
+    @Nullable
+    Hit last() {
+        return last;
+    }
+
+    /** The next hit; null at the end. */
+    @Nullable
+    Hit peek() {
+        return cursors.isEmpty() ? null : cursors.element().head();
     }
 
     private void advance(Cursor cursor) {

@@ -18,9 +18,8 @@ import java.util.function.Supplier;
  * thread several times. So however many threads ask, a turn waits for about one batch of rosters. Thread-safe.
  */
 public final class QueryGate {
-    private static final Duration MAX_WAIT = Duration.ofSeconds(5);
     private static final Duration MAX_PAUSE = Duration.ofMillis(25);
-    private static final Duration QUICK_BATCH = Duration.ofMillis(2);
+    private static final Duration QUICK_BATCH = Duration.ofMillis(10);
 
     /** The longest wait for the batch of another kind. Otherwise an owner that does not answer would stop all kinds. */
     private static final Duration STALLED_BATCH = Duration.ofMillis(500);
@@ -38,12 +37,12 @@ public final class QueryGate {
      *
      * @throws WorkersUnavailableException if the query has waited too long
      */
-    <T> T admit(String kind, boolean isSlow, Supplier<T> query) {
+    <T> T admit(String kind, boolean isSlow, Duration maxWait, Supplier<T> query) {
         Semaphore queue = queues.computeIfAbsent(new Queue(kind, isSlow), _ -> new Semaphore(1, true));
-        if (!acquire(queue, MAX_WAIT)) {
+        if (!acquire(queue, maxWait)) {
             throw new WorkersUnavailableException(
                     "This query has waited %d s for other queries of %s; retry, or ask less often"
-                            .formatted(MAX_WAIT.toSeconds(), kind),
+                            .formatted(maxWait.toSeconds(), kind),
                     null);
         }
         try {

@@ -11,6 +11,7 @@ import dev.dispatch.engine.model.query.Search.Detail;
 import dev.dispatch.engine.model.query.Search.Result;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,14 +23,20 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts, lists and pages the selected workers of a kind, through the {@link QueryGate}. Rosters answer with names and
  * sort keys, so only the states of the page itself move. Thread-safe.
+ *
+ * @param maxWait for other queries
  */
-public record WorkerFinder(String kind, RosterClient client, QueryGate gate) {
+public record WorkerFinder(String kind, RosterClient client, QueryGate gate, Duration maxWait) {
     /** A page that begins beyond so many workers counts as a slow query. */
     private static final int DEEP = 1_000;
+
+    /** Workers that change faster than they can be fetched must not keep a page from returning. */
+    private static final int MAX_FETCHES = 10;
 
     public long count(Selection selection) {
         Search search = new Search(selection, Order.BY_NAME);
@@ -67,7 +74,7 @@ public record WorkerFinder(String kind, RosterClient client, QueryGate gate) {
 
     /** A short list of names needs no scan, and so no gate. */
     private <T> T admit(Selection selection, boolean isSlow, Supplier<T> query) {
-        return selection.names().shortened().isListed() ? query.get() : gate.admit(kind, isSlow, query);
+        return selection.names().shortened().isListed() ? query.get() : gate.admit(kind, isSlow, maxWait, query);
     }
 
     private Page pageByInstance(Search search, Paging paging) {
@@ -111,21 +118,43 @@ public record WorkerFinder(String kind, RosterClient client, QueryGate gate) {
         return fetch(keys, search, offset, size);
     }
 
-    /** If a worker has gone or stopped matching since its key was read, the next one takes its place. */
+    /**
+     * A worker may have gone, stopped matching, or moved to another page since its key was read. The next one then
+     * takes its place.
+     */
     private Page fetch(Set<Integer> keys, Search search, long offset, int size) {
+        Order order = search.order();
         HitMerge merge = new HitMerge(this::ask, keys, search, offset + size);
         var _ = merge.next(offset);
+        Hit before = merge.last();
         long total = merge.matching();
-        List<Hit> page = new ArrayList<>();
-        for (List<String> names = merge.next(size); !names.isEmpty(); names = merge.next(size - page.size())) {
-            Search whole = new Search(search.selection().named(names), search.order()).taking(size, Detail.WORKER);
-            List<Hit> found = hits(ask(keys, whole)).toList();
-            page.addAll(found);
+        List<Hit> hits = new ArrayList<>();
+        long missing = size;
+        for (int round = 0; round < MAX_FETCHES && missing > 0 && merge.peek() != null; round++) {
+            List<String> names = merge.next(missing);
+            List<Hit> found = hits(ask(
+                            keys, new Search(search.selection().named(names), order).taking(size, Detail.WORKER)))
+                    .toList();
             total -= names.size() - found.size();
+            found.stream().filter(hit -> mayPrecede(order, before, hit)).forEach(hits::add);
+            missing = size
+                    - hits.stream()
+                            .filter(hit -> mayPrecede(order, hit, merge.peek()))
+                            .count();
         }
-        // The keys may have changed too
-        page.sort(search.order());
-        return new Page(new Result(0, 0, page).workers().toList(), total);
+        return new Page(
+                new Result(0, 0, hits.stream().sorted(order).limit(size).toList())
+                        .workers()
+                        .toList(),
+                total);
+    }
+
+    /** Null stands for an end of the order. */
+    private static boolean mayPrecede(Order order, @Nullable Hit first, @Nullable Hit second) {
+        return first == null
+                || second == null
+                || first.withShortKey().needsWholeKey(second.withShortKey())
+                || order.compare(first, second) < 0;
     }
 
     private Map<Integer, Result> ask(Set<Integer> keys, Search search) {

@@ -14,6 +14,7 @@ import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.query.Selection;
+import dev.dispatch.engine.model.roster.CallTimes;
 import dev.dispatch.engine.model.roster.Sender;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Exchange;
@@ -261,7 +262,7 @@ public final class ManualRoster<S> implements KindConnection<S> {
 
     @Override
     public WorkerFinder finder() {
-        return new WorkerFinder(kind.name(), this, new QueryGate());
+        return new WorkerFinder(kind.name(), this, new QueryGate(), CallTimes.TIMEOUT);
     }
 
     @Override

@@ -3,7 +3,6 @@ package dev.dispatch.engine.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
 import java.util.Map;
@@ -14,19 +13,21 @@ class QueryGateTests {
     private final QueryGate gate = new QueryGate();
 
     @Test
-    @Slow
     void slowQueryHoldsUpOnlyTheSlowQueriesOfItsKind() {
-        assertThat(gate.admit("orders", true, () -> {
-                    assertThat(gate.admit("orders", false, () -> "quick")).isEqualTo("quick");
-                    assertThat(gate.admit("mails", true, () -> "other")).isEqualTo("other");
-                    assertThatThrownBy(() -> gate.admit("orders", true, () -> "surplus"))
+        assertThat(gate.admit("orders", true, Duration.ofSeconds(1), () -> {
+                    assertThat(gate.admit("orders", false, Duration.ofSeconds(1), () -> "quick"))
+                            .isEqualTo("quick");
+                    assertThat(gate.admit("mails", true, Duration.ofSeconds(1), () -> "other"))
+                            .isEqualTo("other");
+                    assertThatThrownBy(() -> gate.admit("orders", true, Duration.ofSeconds(1), () -> "surplus"))
                             .isInstanceOf(WorkersUnavailableException.class)
-                            .hasMessageContaining("has waited 5 s for other queries of orders");
+                            .hasMessageContaining("has waited 1 s for other queries of orders");
                     return "first";
                 }))
                 .isEqualTo("first");
 
-        assertThat(gate.admit("orders", true, () -> "next")).isEqualTo("next");
+        assertThat(gate.admit("orders", true, Duration.ofSeconds(1), () -> "next"))
+                .isEqualTo("next");
     }
 
     @Test

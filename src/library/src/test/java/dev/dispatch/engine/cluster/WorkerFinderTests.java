@@ -15,6 +15,7 @@ import dev.dispatch.engine.model.query.Search;
 import dev.dispatch.engine.model.query.SearchText;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.query.StateField;
+import dev.dispatch.engine.model.roster.CallTimes;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
@@ -81,7 +82,7 @@ class WorkerFinderTests {
         }
     };
 
-    private final WorkerFinder finder = new WorkerFinder("notes", client, new QueryGate());
+    private final WorkerFinder finder = new WorkerFinder("notes", client, new QueryGate(), CallTimes.TIMEOUT);
 
     private void enlist(int number, String text) {
         String name = "%05d".formatted(number);
@@ -181,6 +182,19 @@ class WorkerFinderTests {
                 finder.page(Selection.ALL.withState(SearchText.of("open"), List.of()), BY_TEXT, new Paging(0, 3));
 
         assertThat(numbers(page)).containsExactly(2, 0, 3);
+    }
+
+    @Test
+    void workerThatHasMovedToAnotherPageIsReplaced() {
+        IntStream.range(0, 10).forEach(each -> enlist(each, "b" + each));
+        beforeStates = () -> {
+            terminate(3);
+            enlist(3, "c");
+            terminate(4);
+            enlist(4, "a");
+        };
+
+        assertThat(page(BY_TEXT, 1, 3)).containsExactly(5, 6, 7);
     }
 
     @Test

@@ -24,10 +24,13 @@ import tools.jackson.core.json.JsonFactory;
  * the field by this record.
  *
  * @param path the objects that lead to the field, and then the field itself
+ * @param endsInKeys whether the last step stands for keys of maps. Each of its dots leads into an object, or is part of
+ *     a key
  * @param constants of an enum, in their order
  * @param ifAbsent the value in a state from before the field existed
  */
-public record JsonField(List<Names> path, Type type, List<Names> constants, FieldValue ifAbsent) implements StateField {
+public record JsonField(List<Names> path, boolean endsInKeys, Type type, List<Names> constants, FieldValue ifAbsent)
+        implements StateField {
 
     /** The application's own mapper may have written longer values than Jackson reads by default. */
     private static final JsonFactory JSON = JsonFactory.builder()
@@ -69,36 +72,37 @@ public record JsonField(List<Names> path, Type type, List<Names> constants, Fiel
 
     /** Reads the JSON of a single value of this field. */
     public FieldValue parse(byte[] value) {
-        return new JsonField(List.of(), type, constants, FieldValue.NULL).valueIn(value);
+        return new JsonField(List.of(), false, type, constants, FieldValue.NULL).valueIn(value);
     }
 
-    /**
-     * Looks for a step of the path in the present value. A dot in a step may lead into an object, or be part of a key.
-     * Returns null at the end of the value if it lacks the step.
-     */
+    /** Looks for a step of the path in the present value. Returns null at the end of the value if it lacks the step. */
     private @Nullable FieldValue find(JsonParser json, int depth, List<String> step) {
         if (!json.hasToken(JsonToken.START_OBJECT)) {
             json.skipChildren();
             return null;
         }
         boolean isLast = depth == path.size() - 1;
-        String first = step.getFirst();
+        String keys = step.getFirst();
+        boolean hasDots = isLast && endsInKeys && keys.contains(".");
+        FieldValue found = isLast && !ifAbsent.equals(FieldValue.NULL) ? ifAbsent : null;
         for (String name = json.nextName(); name != null; name = json.nextName()) {
             json.nextToken();
             if (step.contains(name)) {
-                return isLast
+                found = isLast
                         ? read(json)
-                        : Objects.requireNonNullElse(
-                                find(json, depth + 1, path.get(depth + 1).all()), FieldValue.NULL);
-            }
-            boolean leadsOn = first.startsWith(".", name.length()) && first.startsWith(name);
-            FieldValue found = leadsOn ? find(json, depth, List.of(first.substring(name.length() + 1))) : null;
-            if (found != null) {
-                return found;
+                        : find(json, depth + 1, path.get(depth + 1).all());
+                if (!hasDots) {
+                    return found;
+                }
+            } else if (hasDots && keys.startsWith(name + ".")) {
+                FieldValue nested = find(json, depth, List.of(keys.substring(name.length() + 1)));
+                if (nested != null) {
+                    return nested; // it wins over a key with dots
+                }
             }
             json.skipChildren();
         }
-        return isLast && !ifAbsent.equals(FieldValue.NULL) ? ifAbsent : null;
+        return found;
     }
 
     private FieldValue read(JsonParser json) {

@@ -68,13 +68,14 @@ public final class WorkerName {
     }
 
     /**
-     * The normal form of a part of a name. It keeps a blank or a joiner at its start or end, where the rest of the name
-     * may follow. A part without a visible character keeps its invisible ones, or it would match many names.
+     * The normal form of a part of a name. It keeps a space at its start or end, where the rest of the name may follow.
+     * It also keeps invisible characters, because a bulk change would hit more workers without them.
      */
     public static String normalizePart(String part) {
-        String normal = clean(part);
         // An unpaired surrogate would reach other instances as a question mark
-        return normal.isBlank() ? BLANKS.matcher(part).replaceAll(" ").replaceAll("\\p{Cs}", "\0") : normal;
+        return Normalizer.normalize(part, Normalizer.Form.NFC)
+                .replaceAll("\\p{Zs}+", " ")
+                .replaceAll("\\p{Cs}", "\0");
     }
 
     /** The order matters: a removal can bring two blanks together, or a letter and its accent. */

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.store.tables;
 
 import dev.dispatch.engine.model.mailbox.StoredOutbox;
+import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.query.Paging;
 import dev.dispatch.engine.model.query.Paging.Page;
 import dev.dispatch.engine.model.query.SearchText;
@@ -28,6 +29,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Looks up what only the store knows: ended workers, the bodies of dead letters, and the backlog of the outbox.
@@ -89,12 +91,7 @@ public final class StoreReader {
         Predicate<String> hasName = selection.names().matcher();
         Predicate<WorkerSnapshot> isSelected = selection.endedMatcher();
         Step start = new Step(List.of(), selection.includesEnded() ? new End(Long.MAX_VALUE, "") : null);
-        return Stream.iterate(
-                        start,
-                        Objects::nonNull,
-                        step -> step.last() == null
-                                ? null
-                                : lookUp(lookups, () -> queries.findEnds(kind, selection.names(), since, step.last())))
+        return Stream.iterate(start, Objects::nonNull, step -> nextStep(kind, selection.names(), since, step.last()))
                 .flatMap(step -> step.ends().stream())
                 .filter(end -> hasName.test(end.name()))
                 .gather(Gatherers.windowFixed(READ_ROWS))
@@ -102,6 +99,10 @@ public final class StoreReader {
                 .flatMap(ends -> selection.readsStates() || ends.getFirst().at() > selection.enlistedUntil()
                         ? lookUp(lookups, () -> queries.filter(kind, ends, isSelected)).stream()
                         : ends.stream());
+    }
+
+    private @Nullable Step nextStep(String kind, NameFilter names, long since, @Nullable End last) {
+        return last == null ? null : lookUp(lookups, () -> queries.findEnds(kind, names, since, last));
     }
 
     /** What waits in the outbox, for all kinds. Fails as {@link #findEnded} does. */

@@ -127,11 +127,10 @@ class WorkerNameTests {
     }
 
     @Test
-    void partKeepsWhatMayContinueAtItsEndsAndNeverBecomesEmpty() {
-        assertThat(normalizePart("\ufeff\tNord\u00adsee\u00a0")).isEqualTo(" Nordsee ");
+    void partKeepsItsEndsAndItsInvisibleCharacters() {
+        assertThat(normalizePart("\u2003 Nord\u00adsee\u00a0")).isEqualTo(" Nord\u00adsee ");
         assertThat(normalizePart("\u200da\u200c")).isEqualTo("\u200da\u200c");
         assertThat(normalizePart("\u200b")).isEqualTo("\u200b");
-        assertThat(WorkerName.normalizePart("\t\u200b\u00a0")).isEqualTo(" \u200b ");
     }
 
     @Test
