@@ -13,7 +13,8 @@ import java.util.stream.Stream;
  * {@code Workers<Site>}; if several kinds share that type, add {@code @Qualifier} with the name of the kind.
  *
  * <p>A name has 1 to 255 characters, counted as code points. Every method refuses a name that is not in its
- * {@linkplain #normalize normal form}, so {@link Turn#name} is always the exact name that you have given.
+ * {@linkplain #normalize normal form}, so {@link Turn#name} is always the exact name that you have given. Only a lookup
+ * of a name with invisible characters is not refused, and finds nothing.
  *
  * <p>Every method can throw a {@link WorkersUnavailableException} if the other instances do not answer within ten
  * seconds, if this instance is stopping or may not act, if the store rejects the worker, or if new states do not fit

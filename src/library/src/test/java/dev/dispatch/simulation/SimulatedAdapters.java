@@ -126,6 +126,7 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
                 call -> call[0] instanceof Integer key
                         ? instance.submit(key, (EntryProcessor<Integer, WorkerRoster, ?>) call[1])
                         : submit((Set<Integer>) call[0], (EntryProcessor<Integer, WorkerRoster, ?>) call[1]));
+        methods.put("ownerName", call -> "");
         return Stubs.of(Rosters.class, methods);
     }
 

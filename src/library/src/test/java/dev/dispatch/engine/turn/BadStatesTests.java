@@ -99,7 +99,7 @@ class BadStatesTests {
         many.put("Line\nbreak", new Customer(Plan.FREE));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> customers.enlist(many))
-                .withMessageStartingWith("'Line?break' (test): A name has no control");
+                .withMessageStartingWith("'Line?break' (test): This name has U+000A");
 
         many.remove("Line\nbreak");
         many.put("Talker", new Customer(Plan.FREE, "x".repeat(100_000), 0));

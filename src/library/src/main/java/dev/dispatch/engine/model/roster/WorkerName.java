@@ -56,9 +56,12 @@ public final class WorkerName {
                         .formatted(normal, place + 1, given[place]));
     }
 
-    /** Like {@link #requireNormal}, for a lookup. A name that is only empty or too long passes, and finds nothing. */
+    /**
+     * Like {@link #requireNormal}, for a lookup. It refuses only other spaces and accents. Any other invalid name
+     * passes, and finds nothing.
+     */
     public static String requireUnchanged(String name) {
-        return normalize(name).equals(name) ? name : requireNormal(name);
+        return isPlain(name) || normalizePart(name).strip().equals(name) ? name : requireNormal(name);
     }
 
     /** Returns the normal form of a text, which is a valid name unless it is empty or too long. */

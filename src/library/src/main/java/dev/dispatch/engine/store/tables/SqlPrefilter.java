@@ -15,8 +15,11 @@ final class SqlPrefilter {
     static String ofNames(NameFilter filter, List<Object> values) {
         NameFilter names = filter.shortened();
         if (names.isListed()) {
-            values.addAll(names.list());
-            return " AND name IN (NULL" + ", ?".repeat(names.list().size()) + ")";
+            // A database may refuse NUL as a parameter
+            List<String> valid =
+                    names.list().stream().filter(name -> !name.contains("\0")).toList();
+            values.addAll(valid);
+            return " AND name IN (NULL" + ", ?".repeat(valid.size()) + ")";
         }
         String prefix = names.prefix();
         return ofText("name", prefix == null ? null : SearchText.of(prefix), values)

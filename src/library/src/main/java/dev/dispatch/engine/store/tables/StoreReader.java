@@ -68,8 +68,11 @@ public final class StoreReader {
     public Optional<WorkerSnapshot> findEnded(String kind, int roster, String name, long since) {
         Supplier<Optional<WorkerSnapshot>> query =
                 () -> new WorkerQueries(pooled).find(new RosterId(kind, roster), name);
-        return lookUp(endLookups, () -> pooled.retryOnce(query))
-                .filter(worker -> !worker.isAlive() && worker.endedAt() >= since);
+        // A database may refuse NUL as a parameter
+        return name.contains("\0")
+                ? Optional.empty()
+                : lookUp(endLookups, () -> pooled.retryOnce(query))
+                        .filter(worker -> !worker.isAlive() && worker.endedAt() >= since);
     }
 
     /**

@@ -465,7 +465,7 @@ class WorkerTableTests {
         assertThat(reader().listEnded("sites", Selection.ALL, NOW - DAY, new Paging(1_000_000_000, 2)))
                 .isEqualTo(new Paging.Page(List.of(), 4));
         assertThat(reader().findEnded("sites", 5, "c", NOW - DAY)).contains(ended("c", NOW - DAY));
-        assertThat(List.of("Old", "Ada", "C"))
+        assertThat(List.of("Old", "Ada", "C", "\0"))
                 .allMatch(
                         name -> reader().findEnded("sites", 5, name, NOW - DAY).isEmpty());
     }
