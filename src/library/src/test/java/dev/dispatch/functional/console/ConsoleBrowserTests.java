@@ -921,7 +921,7 @@ class ConsoleBrowserTests {
 
             askToErase(browser, "Erase 1 living and 3 ended workers whose state contains “\"address\":\"c7\"”?");
             devices.put("Ada", wanted);
-            confirm(browser, "2 living workers match by now. Nothing was changed.");
+            confirm(browser, "2 match by now. Nothing was changed");
 
             devices.put("Ada", HEALTHY);
             askToErase(browser, "Erase 1 living and 3 ended workers");
