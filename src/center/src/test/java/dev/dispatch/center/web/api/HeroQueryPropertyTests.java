@@ -10,8 +10,8 @@ import dev.dispatch.worker.Workers;
 import java.net.URLEncoder;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Random;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -26,7 +26,7 @@ record HeroQueryPropertyTests(Visitor program, HeroRegistry registry) {
     @Test
     void apiAgreesWithAList() {
         Random random = new Random(157);
-        SortedSet<String> heroes =
+        NavigableSet<String> heroes =
                 new TreeSet<>(String.CASE_INSENSITIVE_ORDER.thenComparing(Comparator.naturalOrder()));
         int terminated = 0;
         for (int round = 0; round < 100; round++) {
