@@ -97,7 +97,7 @@ record ClusterApiTests(Visitor program) {
         JsonNode description = program.read("/v3/api-docs");
 
         assertThat(description.at("/paths/~1api~1heroes/get/parameters").findValuesAsString("name"))
-                .containsExactly("search", "sort", "page", "size");
+                .containsExactly("search", "prefix", "sort", "page", "size");
         assertThat(description.at("/components/schemas").propertyNames())
                 .doesNotContain("HttpHeaders", "ResponseEntityHeroResource");
         assertThat(description.at("/components/schemas/Center/properties/state/enum"))

@@ -152,10 +152,9 @@ record HeroesApiTests(Visitor program) {
                         .path("name")
                         .asString())
                 .isEqualTo("Nighthawk II");
-        assertThat(program.read("/api/heroes?search=t%C2%ADh").path("content")).hasSize(1);
-        assertThat(program.send("DELETE", "/api/heroes?search=%E2%80%8B", "").statusCode())
-                .as("a search that has only an invisible character")
-                .isEqualTo(400);
+        assertThat(program.send("DELETE", "/api/heroes?search=t%C2%ADh", "").body())
+                .as("a search keeps them, or it would hit more heroes")
+                .isEqualTo("{\"terminated\":0}");
     }
 
     @Test
