@@ -100,7 +100,7 @@ class BadInputTests {
                     /api/heroes?sort=                | not by ''
                     /api/heroes?sort=name,up         | such as name,asc
                     /api/heroes?sort=name,asc,name   | such as name,asc
-                    /api/heroes?colour=red           | Unknown parameter 'colour'; allowed: page, search, size, sort
+                    /api/heroes?colour=red           | Unknown parameter 'colour'; allowed: page, prefix, search, size, sort
                     /api/heroes?page=1&page=2        | 'page' must be given only once
                     /api/heroes?search=LONG          | search must have at most 64 characters
                     /api/heroes?search=%ff           | not encoded in UTF-8
@@ -139,7 +139,7 @@ class BadInputTests {
                     DELETE | /api/heroes?search=LONG | 400 | search must have at most 64 characters
                     DELETE | /api/heroes?all=true&search=bat | 400 | Set either search=… or all=true
                     DELETE | /api/heroes?all=perhaps | 400 | 'all' with value: 'perhaps'
-                    DELETE | /api/heroes?searhc=bat | 400 | Unknown parameter 'searhc'; allowed: search, all
+                    DELETE | /api/heroes?searhc=bat | 400 | Unknown parameter 'searhc'; allowed: search, prefix, all
                     PUT    | /api/heroes         | 405 | 'PUT'
                     POST   | /api/heroes         | 415 | Set the Content-Type to [application/json]
                     """)
