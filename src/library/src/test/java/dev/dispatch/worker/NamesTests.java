@@ -32,9 +32,6 @@ class NamesTests {
         "'Nord\u3000AG', Nord AG, U+3000 as character 5",
         "' Nord', Nord, U+0020 as character 1",
         "'Nord\t', Nord, U+0009 as character 5",
-        "'Nord\tAG', Nord AG, U+0009 as character 5",
-        "'\uFEFFNord', Nord, U+FEFF as character 1",
-        "'Nord\u00ADsee', Nordsee, U+00AD as character 5",
         "'Zoe\u0308', Zoë, U+0065 as character 3"
     })
     void eachOperationRefusesANameThatIsNotNormal(String name, String normal, String difference) {
@@ -62,6 +59,35 @@ class NamesTests {
                     .isThrownBy(operation)
                     .withMessageContaining(difference + ", so it differs from its normal form '" + normal + "'");
         }
+        assertThat(accounts.stream())
+                .singleElement()
+                .returns(normal, Status::name)
+                .returns(0, Status::state);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'Nord\tAG', Nord AG, U+0009 as character 5",
+        "'\uFEFFNord', Nord, U+FEFF as character 1",
+        "'Nord\u00ADsee', Nordsee, U+00AD as character 5"
+    })
+    void nameWithAnInvisibleCharacterCreatesNoWorkerAndFindsNone(String name, String normal, String difference) {
+        accounts.enlist(Workers.normalize(name), 0);
+
+        List<ThrowingCallable> operations = List.of(
+                () -> accounts.enlist(name, 1),
+                () -> accounts.put(name, 1),
+                () -> accounts.send(name, new Deposit(1)),
+                () -> accounts.call(name, new Deposit(1)),
+                () -> accounts.onCommit().send(name, new Deposit(1)));
+
+        for (ThrowingCallable operation : operations) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(operation)
+                    .withMessageContaining(difference + ", so it differs from its normal form '" + normal + "'");
+        }
+        assertThat(accounts.find(name)).isEmpty();
+        assertThat(accounts.terminate(name)).isFalse();
         assertThat(accounts.stream())
                 .singleElement()
                 .returns(normal, Status::name)
