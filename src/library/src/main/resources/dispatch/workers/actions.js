@@ -49,7 +49,7 @@ export function act(kind, action, target) {
     if (ends) target.terminated?.();
     let warning = changed ? "" : "They have ended, or no longer match.";
     if (skipped) warning = `Skipped ${count(skipped, `paused ${nounOf(kind)}`)}. Resume ${skipped === 1 ? "it" : "them"} first.`;
-    if (skipped && kind.gaveUp && action === "run") warning += " The filter “Gave up” retries those that have used up their attempts.";
+    if (skipped && kind.gaveUp && action === "run") warning += " The filter “Gave up” retries those that Dispatch itself has paused.";
     return [`${done} ${count(changed, nounOf(kind))}.`, warning];
   }
   return perform({

@@ -52,11 +52,11 @@ export const workersWith = (kind, status) => kind[status === "gave-up" ? "gaveUp
 /** A kind that no longer receives messages may still have some. */
 export const hasMail = (kind) => kind.receives || kind.messages > 0 || kind.deadLetters > 0;
 
-/** Whether the workers of a kind can have a status. A recurring job is never paused by its failures. */
-export const canHave = (kind, status) => ({ "has-messages": hasMail(kind), "gave-up": !kind.recurring, overdue: !kind.isPaused })[status] ?? true;
+/** Whether the workers of a kind can have a status. A recurring job gives up only after crashes. */
+export const canHave = (kind, status) => ({ "has-messages": hasMail(kind), "gave-up": !kind.recurring || kind.gaveUp > 0, overdue: !kind.isPaused })[status] ?? true;
 
 /** A recurring job that has used up its attempts is not failing, because it waits for its next time. */
-export const hasSkipped = ({ lastOutcome, failures }) => lastOutcome?.succeeded === false && !failures;
+export const hasSkipped = ({ job, lastOutcome, failures }) => Boolean(job) && lastOutcome?.succeeded === false && !failures;
 
 /** A worker whose failures are those of its first message, if only that message fails. */
 export function withMessageFailure(worker) {
@@ -85,7 +85,7 @@ export const retention = ({ keepEndedMillis }) =>
   keepEndedMillis ? `Ended workers stay findable for up to ${duration(keepEndedMillis)}.` : "This kind keeps no ended workers.";
 
 /** Says what a worker does next; the tone is a CSS class. */
-export function nextTurn({ runningSince, receiving, paused, gaveUp, nextTurnAt, job }, kind) {
+export function nextTurn({ runningSince, receiving, paused, gaveUp, delayed, nextTurnAt, job }, kind) {
   const { timeoutMillis } = job ?? kind;
   if (runningSince) {
     const running = since(runningSince);
@@ -101,16 +101,17 @@ export function nextTurn({ runningSince, receiving, paused, gaveUp, nextTurnAt, 
   const note = time(nextTurnAt);
   if (late >= 0 && kind.isPaused) return { text: "kind is paused", note: `due since ${note}` };
   if (late > MARGIN_MILLIS) return { text: `${roughly(late)} late`, tone: "warning", note };
-  return { text: fromNow(nextTurnAt), note };
+  return { text: fromNow(nextTurnAt), note: delayed ? `${note}, as its last attempt has asked` : note };
 }
 
 /** The text and tone of the last outcome. */
-export function lastOutcome({ lastOutcome, failures, ended }) {
+export function lastOutcome({ job, lastOutcome, failures, ended }) {
   if (ended?.byGiveUpHandler) return ["Gave up, and its handler finished the worker", "failure"];
   if (!lastOutcome) return ["No turn has ended yet"];
   const took = duration(lastOutcome.durationMillis);
   if (lastOutcome.succeeded) return [`Succeeded in ${took}`, "success"];
-  return [`Failed after ${took} (${failures ? `attempt ${number(failures)}` : "the run was skipped"})`, "failure"];
+  const detail = failures ? ` (attempt ${number(failures)})` : job ? " (the run was skipped)" : "";
+  return [`Failed after ${took}${detail}`, "failure"];
 }
 
 /** A state in one line, without the punctuation of its outer object. */

@@ -5,13 +5,14 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of a worker. Its state includes a message only after that message is handled. {@code nextTurn} and
- * {@code lastFailure} describe the scheduled turn, and ignore messages.
+ * A snapshot of a worker. Its state includes a message only after that message is handled.
  *
  * @param instance the name of the instance that owns the worker: {@code dispatch.instance-name}, or else its host and
  *     port, such as {@code shop-7d9f:5701}
- * @param nextTurn null if none is due before somebody updates or runs the worker
- * @param lastFailure why the last attempt of the present turn failed; null if none has
+ * @param nextTurn the time of the scheduled turn or of its retry; null if none is due before somebody updates or runs
+ *     the worker
+ * @param lastFailure why the last attempt of the present turn failed, or else that of the next message, with its type
+ *     in front. Null if neither is failing
  */
 public record Status<S>(
         String name,
@@ -23,12 +24,10 @@ public record Status<S>(
 
     /**
      * Whether Dispatch itself has paused the worker, because its turn has failed {@code max-attempts} times, or has
-     * crashed three instances. An update clears this together with {@code lastFailure}, although the worker stays
-     * paused. It is also true if somebody has paused the worker during its last attempt, and that attempt has failed.
+     * crashed three instances. That lasts until the worker is resumed or retried, even if its state is updated. It is
+     * also true if somebody has paused the worker during its last attempt, and that attempt has failed.
      */
     public boolean gaveUp() {
-        return paused
-                && lastFailure != null
-                && (lastFailure.startsWith(Failure.GAVE_UP) || lastFailure.startsWith(Failure.CRASHED));
+        return paused && lastFailure != null && Failure.saysGaveUp(lastFailure);
     }
 }

@@ -26,7 +26,8 @@ public interface Turn {
     Instant dueAt();
 
     /**
-     * The time since this turn first failed; zero until then. An update resets it, except for a message.
+     * The time since this turn first failed; zero until then. It begins again whenever {@link Workers#update} resets
+     * the backoff of a scheduled turn.
      *
      * <p>The time includes pauses and downtime. So to stop retrying, do the work first, and check this time only if the
      * work has failed again.
@@ -53,8 +54,9 @@ public interface Turn {
      * <p>Return the state unchanged after this call. The attempt fails if it also changes the state, or uses
      * {@link #next}, {@link #finish} or {@link Workers#afterTurn}. If it throws, it is an ordinary failure.
      *
-     * <p>A snoozed turn blocks no message. Like a retry, it is brought forward by {@link Workers#run} and by an update.
-     * Its delay may pass further times of the schedule, and one late turn then stands for all.
+     * <p>A snoozed turn blocks no message. {@link Workers#run}, {@link Workers#put} and a change of the schedule end
+     * its delay, but other updates do not. Its delay may pass further times of the schedule, and one late turn then
+     * stands for all.
      *
      * <p>A snoozed message blocks no turn of {@code every} or {@code cron}. But a turn of {@link Schedule#at} or
      * {@link #next} follows the messages that were sent by its time, so such a message must not snooze to wait for it.
@@ -74,7 +76,7 @@ public interface Turn {
      * turn and {@code max-retry-after}. The attempt still counts towards {@code max-attempts}. To wait without a
      * failure, use {@link #snooze}.
      *
-     * <p>Such a failure counts even while the instance stops.
+     * <p>An update keeps this delay, like that of {@link #snooze}. Such a failure counts even while the instance stops.
      */
     void retryAfter(Duration delay);
 }

@@ -55,7 +55,7 @@ public final class WorkerQuery {
         OVERDUE,
         /** Somebody has paused it, or Dispatch itself has. */
         PAUSED,
-        /** It is paused, because its turn has used up its attempts. */
+        /** Dispatch itself has paused it; see {@link Status#gaveUp}. */
         GAVE_UP,
         /** Its mailbox is not empty. */
         HAS_MESSAGES,

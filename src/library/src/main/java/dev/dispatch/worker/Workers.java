@@ -257,9 +257,12 @@ public interface Workers<S> {
      * thread and is retried on a conflict, so it must have no side effects. Waits for a running turn or message, up to
      * the timeout of the kind. It does not wait for the other messages in the mailbox.
      *
-     * <p>If the schedule stays the same, the next turn keeps its time, except with {@link Schedule#once}. But each
-     * change resets the backoff, so a failing worker is then retried at once. While the change waits for the store, the
-     * next turn waits too.
+     * <p>If the schedule stays the same, the next turn keeps its time, except with {@link Schedule#once}. An update
+     * resets the backoff, so a failing worker is then retried at once. But a worker that has {@linkplain Status#gaveUp
+     * given up} still waits for {@link #resume}. A delay of {@link Turn#retryAfter} or {@link Turn#snooze} also stays,
+     * unless the schedule changes. In these two cases, the failures of the turn stay too.
+     *
+     * <p>While the change waits for the store, the next turn waits too.
      *
      * <p>If an update from a turn is refused, the target begins no new turn for one second, so that the caller can
      * retry.

@@ -118,7 +118,7 @@ record MessageBugs(WorkerSimulation world) {
                 entry.tookMillis(),
                 entry.holds(),
                 entry.runs(),
-                entry.paused(),
+                entry.waitReason(),
                 entry.crashes(),
                 entry.failure(),
                 attempt,

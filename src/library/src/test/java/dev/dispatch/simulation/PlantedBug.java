@@ -208,7 +208,7 @@ enum PlantedBug {
                 update.enlistedAt(),
                 worker == null ? 0 : WorkerEntry.of(worker).revision(),
                 update.state(),
-                update.keepsTurnId(),
+                update.change(),
                 update.next(),
                 update.now());
     }

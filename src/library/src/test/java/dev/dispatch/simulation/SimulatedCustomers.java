@@ -15,10 +15,13 @@ import dev.dispatch.simulation.SimulatedWorkers.Role;
 import dev.dispatch.simulation.SimulatedWorkers.State;
 import dev.dispatch.worker.MailboxFullException;
 import dev.dispatch.worker.MessageRejectedException;
+import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -41,6 +44,7 @@ final class SimulatedCustomers {
 
     private static final String PREFIX = "customer-";
     private static final int REJECTED = 1;
+    private static final int FAILING = 2;
     private static final int NO_NAMESAKE = -1;
 
     private final WorkerSimulation world;
@@ -50,6 +54,9 @@ final class SimulatedCustomers {
 
     /** The names whose new worker is acknowledged. */
     private final List<String> namesakes = new ArrayList<>();
+
+    /** The first states that have a deadline instead of the schedule of their role. */
+    final Map<State, Schedule> deadlines = new HashMap<>();
 
     private int customers;
     private int keys;
@@ -69,8 +76,12 @@ final class SimulatedCustomers {
 
     private void live(SimulatedInstance instance, String name) {
         Role role = world.any(List.of(Role.ONCE, Role.FREQUENT));
+        State first = world.workers.first(instance, role);
+        if (role == Role.ONCE) {
+            deadlines.put(first, Schedule.at(Instant.ofEpochMilli(instance.clock.millis() + 300)));
+        }
         // A call with an unknown outcome may rightly take effect after the erasure
-        boolean isKnown = call(instance, workers -> workers.enlist(name, world.workers.first(instance, role)));
+        boolean isKnown = call(instance, workers -> workers.enlist(name, first));
         for (int left = world.random.nextInt(6); left > 0 && isKnown; left--) {
             isKnown = call(instance, workers -> change(instance, workers, name));
             instance.sleep(world.random.nextBoolean() ? 0 : world.random.nextInt(300));
@@ -102,7 +113,7 @@ final class SimulatedCustomers {
             }
             default -> {
                 if (!world.scenario.targets().isEmpty()) {
-                    workers.send(name, new Payload(world.random.nextInt(2), "key " + keys++));
+                    workers.send(name, new Payload(world.random.nextInt(3), "key " + keys++));
                 }
             }
         }
@@ -149,6 +160,9 @@ final class SimulatedCustomers {
         instance.sleep(world.random.nextBoolean() ? 0 : world.random.nextInt(500));
         if (message != null && message.number() == REJECTED) {
             throw new MessageRejectedException("Not welcome");
+        }
+        if (message != null && message.number() == FAILING && turn.attempt() < 3) {
+            throw new IllegalStateException("Out of order");
         }
         if (!world.isQuiet && state.stamp() != erased.getOrDefault(turn.name(), NO_NAMESAKE)) {
             instance.workers().afterTurn(turn).enlist(turn.name(), world.workers.first(instance, Role.CRON));

@@ -98,6 +98,7 @@ final class SimulatedInvocation<R extends @Nullable Object> {
         }
         WorkerRoster present = replica.roster();
         List<WorkerSnapshot> before = replica.workers();
+        WaitChecker waits = new WaitChecker(world, present, before);
         R result = world.journals.process(received, replica);
         world.messages.ran(command(), replica);
         world.log(
@@ -107,6 +108,7 @@ final class SimulatedInvocation<R extends @Nullable Object> {
             world.replicas.merged(Objects.requireNonNullElse(present, merge.other()), merge.other(), replica.workers());
         } else {
             world.turns.changed(owner, before, replica.workers());
+            waits.check(replica.roster());
         }
         if (received instanceof WorkerCommand.ExchangeOperation handOut
                 && present != null

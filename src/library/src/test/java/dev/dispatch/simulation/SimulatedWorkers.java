@@ -220,7 +220,9 @@ final class SimulatedWorkers {
 
             @Override
             public Schedule schedule(State state) {
-                return isNewer && state.role() == Role.RARE ? RARE_IN_NEWER_VERSION : state.role().schedule;
+                return isNewer && state.role() == Role.RARE
+                        ? RARE_IN_NEWER_VERSION
+                        : world.customers.deadlines.getOrDefault(state, state.role().schedule);
             }
         };
         WorkerKind<State> kind = new WorkerKind<>(KIND, () -> worker, CODEC, world.scenario.settings());

@@ -131,7 +131,7 @@ class SnoozeTests {
     }
 
     @Test
-    void runAndUpdateBringASnoozedTurnForward() {
+    void runAndPutBringASnoozedTurnForward() {
         script.addAll(List.of(SNOOZE, SNOOZE.andThen(turn -> notes.run("Ada")), SNOOZE));
         enlist(Schedule.at(Instant.EPOCH));
         notes.pass(Duration.ZERO);
@@ -139,10 +139,10 @@ class SnoozeTests {
         notes.run("Ada");
         notes.pass(Duration.ZERO);
         assertThat(attempts).hasSize(3);
-        notes.update("Ada", state -> "u");
+        notes.put("Ada", ada().state());
         notes.pass(Duration.ZERO);
 
-        assertThat(ada().state()).startsWith("uT");
+        assertThat(ada().state()).startsWith("T");
         assertThat(attempts.subList(0, 4)).containsOnly(attempts.getFirst());
     }
 

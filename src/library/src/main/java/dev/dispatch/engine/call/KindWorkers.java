@@ -6,6 +6,7 @@ import dev.dispatch.engine.cluster.protocol.MessageCommand;
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.CommandHandler;
+import dev.dispatch.engine.model.PresentFailure;
 import dev.dispatch.engine.model.RosterMail.SendResult;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
@@ -412,7 +413,7 @@ public class KindWorkers<S> implements Workers<S> {
                 rosters.instanceOf(worker.name()),
                 worker.nextTurnAt() == WorkerSnapshot.NEVER ? null : Instant.ofEpochMilli(worker.nextTurnAt()),
                 entry.paused(),
-                Watches.lastFailure(entry));
+                PresentFailure.text(worker));
     }
 
     @Override

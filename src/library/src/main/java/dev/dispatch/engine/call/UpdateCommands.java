@@ -4,6 +4,7 @@ import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.roster.ProcessedCommands;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.StateChange;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.turn.WorkerKind;
@@ -25,7 +26,10 @@ record UpdateCommands<S>(WorkerKind<S> kind, InstantSource clock) {
      * have had its side effect. Like each command here, it fails if the worker has changed since this snapshot.
      */
     WorkerCommand.UpdateWorker forUpdate(WorkerSnapshot worker, Deadline before, S state, byte[] json) {
-        return command(UUID.randomUUID(), worker, json, true, next(worker, before, state));
+        // The schedule matters only in a delay, and the comparison reads the state again
+        boolean endsDelay = WorkerEntry.of(worker).waitReason().isDelayed() && kind.hasChangedSchedule(worker, state);
+        StateChange change = endsDelay ? StateChange.SAME_TURN : StateChange.SAME_SCHEDULE;
+        return command(UUID.randomUUID(), worker, json, change, next(worker, before, state));
     }
 
     /** The command for a {@code put}, which begins another turn unless its state is equal. */
@@ -33,7 +37,12 @@ record UpdateCommands<S>(WorkerKind<S> kind, InstantSource clock) {
         WorkerEntry entry = WorkerEntry.of(worker);
         boolean isEqual =
                 (entry.isFailing() || entry.crashes() > 0) && kind.codec().isEqual(state, entry.state());
-        return command(id, worker, json, isEqual, next(worker, deadline(worker), state));
+        return command(
+                id,
+                worker,
+                json,
+                isEqual ? StateChange.SAME_TURN : StateChange.OTHER_TURN,
+                next(worker, deadline(worker), state));
     }
 
     private Deadline next(WorkerSnapshot worker, Deadline before, S state) {
@@ -51,7 +60,7 @@ record UpdateCommands<S>(WorkerKind<S> kind, InstantSource clock) {
                     ProcessedCommands.NO_ID, worker, kind.codec().read(json).state(), json);
         } catch (RuntimeException e) {
             log.debug("{} ({}) gets the deadline of a new worker", worker.name(), kind.name(), e);
-            return command(ProcessedCommands.NO_ID, worker, json, false, row.next());
+            return command(ProcessedCommands.NO_ID, worker, json, StateChange.OTHER_TURN, row.next());
         }
     }
 
@@ -78,14 +87,14 @@ record UpdateCommands<S>(WorkerKind<S> kind, InstantSource clock) {
     }
 
     private WorkerCommand.UpdateWorker command(
-            UUID id, WorkerSnapshot worker, byte[] json, boolean keepsTurnId, Deadline next) {
+            UUID id, WorkerSnapshot worker, byte[] json, StateChange change, Deadline next) {
         return new WorkerCommand.UpdateWorker(
                 id,
                 worker.name(),
                 worker.enlistedAt(),
                 WorkerEntry.of(worker).revision(),
                 json,
-                keepsTurnId,
+                change,
                 next,
                 clock.millis());
     }

@@ -25,7 +25,7 @@ record KindsController(KindLookup kinds) {
      * @param overdue 0 while the kind is paused
      * @param missingAt the instances that own a share of the workers, but lack the Worker bean
      * @param stranded the number of workers at these instances
-     * @param gaveUp the workers that are paused because a turn has used up its attempts
+     * @param gaveUp the workers that Dispatch itself has paused, after failures or after crashes
      * @param oldestMessageAt when the oldest waiting message was sent; null if none waits
      * @param receives whether this instance has a Receiver bean for the kind
      * @param recurring whether the workers are this instance's recurring jobs

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param failures the failed attempts of the present turn
  * @param lastFailure outlasts a success
  * @param messageFailure null unless the first message has failed attempts. The worker then counts as failing too
- * @param gaveUp whether the worker is paused because its turn has used up its attempts
+ * @param gaveUp whether Dispatch itself has paused the worker, after failures or after crashes
+ * @param delayed whether the turn has asked for the delay until {@code nextTurnAt}
  * @param messages how many are in the mailbox
  * @param receiving the type of the message that the running attempt handles; else null
  * @param job null unless the worker is a living recurring job
@@ -39,6 +40,7 @@ record WorkerResource(
         int turns,
         @Nullable End ended,
         boolean gaveUp,
+        boolean delayed,
         int messages,
         @Nullable String receiving,
         @Nullable Job job) {
@@ -90,7 +92,7 @@ record WorkerResource(
         String how = worker.cause() == null
                 ? null
                 : worker.cause() == WorkerSnapshot.Cause.FALLEN ? "finished" : "terminated";
-        boolean hasOutcome = entry.isFailing() || entry.lastDueAt() != WorkerEntry.NO_TURN;
+        boolean hasOutcome = failure != null || entry.lastDueAt() != WorkerEntry.NO_TURN;
         return new WorkerResource(
                 worker.name(),
                 new String(entry.state(), UTF_8),
@@ -112,6 +114,7 @@ record WorkerResource(
                         ? null
                         : new End(Instant.ofEpochMilli(worker.endedAt()), how, isFinishedByHandler(entry.history())),
                 worker.isAlive() && entry.hasGivenUp(),
+                worker.isAlive() && entry.waitReason().isDelayed(),
                 mailbox == null ? 0 : mailbox.messages(),
                 attempt == null || attempt.message() == null
                         ? null
@@ -132,38 +135,19 @@ record WorkerResource(
                                 line.outcome() == History.Outcome.FAILED || line.outcome() == History.Outcome.COMPLETED)
                         .findFirst()
                         .map(History::message)
-                        .filter(message -> message.startsWith(WorkerEntry.Failure.GAVE_UP))
+                        .filter(WorkerEntry.Failure::saysGaveUp)
                         .isPresent();
     }
 
-    /** Prefers the duration in the history, because the one in the entry may be that of a later message. */
-    private static Outcome lastOutcome(WorkerEntry entry) {
-        boolean succeeded = !entry.isFailing() && !hasSkippedTurn(entry);
-        return new Outcome(
-                succeeded,
-                History.lines(entry.history())
-                        .filter(line -> succeeded
-                                ? line.message() == null && line.outcome() != History.Outcome.LOST
-                                : isFailedTurn(line, entry))
-                        .mapToInt(History::tookMillis)
-                        .findFirst()
-                        .orElse(entry.tookMillis()));
-    }
-
-    /** Leaves out the messages that have failed after the last failed turn. */
-    private static boolean isFailedTurn(History line, WorkerEntry entry) {
-        return line.outcome().isFailure()
-                && entry.failure() != null
-                && line.at() <= entry.failure().at();
-    }
-
     /**
-     * Whether the last turn has ended with a failure. A recurring job that gives up is not failing, because it waits
-     * for its next turn.
+     * Asks the history, because a worker can stop failing without a success: after an update, a resume or a skipped
+     * run. The history may have lost that turn to later messages.
      */
-    private static boolean hasSkippedTurn(WorkerEntry entry) {
-        WorkerEntry.Failure failure = entry.failure();
-        History last = entry.history();
-        return failure != null && failure.dueAt() == entry.lastDueAt() && last != null && isFailedTurn(last, entry);
+    private static Outcome lastOutcome(WorkerEntry entry) {
+        return History.lines(entry.history())
+                .filter(line -> line.dueAt() != History.NO_DUE_TIME && line.outcome() != History.Outcome.LOST)
+                .findFirst()
+                .map(line -> new Outcome(!entry.isFailing() && !line.outcome().isFailure(), line.tookMillis()))
+                .orElse(new Outcome(!entry.isFailing(), entry.tookMillis()));
     }
 }

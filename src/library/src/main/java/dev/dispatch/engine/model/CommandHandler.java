@@ -6,6 +6,7 @@ import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.NameIndex;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
+import dev.dispatch.engine.model.value.StateChange;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import java.util.LinkedHashMap;
@@ -117,7 +118,6 @@ public final class CommandHandler {
      *
      * @param enlistedAt identifies the worker that the caller has read, among workers of the same name
      * @param revision the {@link WorkerEntry#revision} that the caller has read
-     * @param keepsTurnId whether the next attempt has the id of the last one, even if the state differs
      */
     public UpdateResult update(
             UUID command,
@@ -125,7 +125,7 @@ public final class CommandHandler {
             long enlistedAt,
             long revision,
             byte[] state,
-            boolean keepsTurnId,
+            StateChange change,
             Deadline next,
             long now) {
         UpdateResult answer = checkUpdate(command, name, enlistedAt, revision, now);
@@ -136,7 +136,7 @@ public final class CommandHandler {
         WorkerEntry entry = workers.entry(slot);
         deferWakeUp(now);
         recordWaitIfOverdue(slot, now);
-        lifecycle.update(slot, entry, state, keepsTurnId, next, now);
+        lifecycle.update(slot, entry, state, change, next, now);
         mail.keepWorker(name);
         return remember(command, UpdateResult.MADE);
     }
@@ -219,6 +219,7 @@ public final class CommandHandler {
                 case PAUSE -> {
                     lifecycle.pause(slot, entry, now);
                     turnLoop.withdraw(entry.attempt());
+                    mail.keepWorker(workers.name[slot]);
                 }
             }
             changed++;
@@ -232,6 +233,7 @@ public final class CommandHandler {
             retry(slot, entry, now);
         } else {
             lifecycle.runNow(slot, entry, now);
+            mail.keepWorker(workers.name[slot]);
         }
     }
 
@@ -243,8 +245,7 @@ public final class CommandHandler {
     }
 
     private boolean isRetriable(int slot, WorkerEntry entry) {
-        return PresentFailure.attempts(workers, slot) > 0
-                && (!entry.paused() || entry.hasGivenUp() || entry.isPausedByCrashes());
+        return entry.hasGivenUp() || (!entry.paused() && PresentFailure.attempts(workers, slot) > 0);
     }
 
     /** Does nothing if the retry is already running, because a successful retry must not get a second turn. */

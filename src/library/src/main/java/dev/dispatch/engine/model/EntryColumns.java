@@ -290,11 +290,17 @@ final class EntryColumns {
         if (message.status() == Envelope.Status.CREATING) {
             return WorkerSnapshot.NEVER;
         }
-        // A punctual message must not lose against a cutoff because only another version can read it
-        boolean holdsTurn = message.isPostponed()
-                && message.message().sentAt() <= nextTurnAt[slot]
-                && Cutoff.isNextTurnOf(asStored(slot));
+        // A punctual message must not lose against a cutoff because it has to wait
+        boolean holdsTurn = (message.isPostponed() || (message.attempts() > 0 && Cutoff.awaitsFailures(asStored(slot))))
+                && hasMessageBeforeCutoff(slot);
         return holdsTurn ? Math.max(turnAt(slot), message.dueAt()) : turnAt(slot);
+    }
+
+    /** Whether the next turn is a {@link Cutoff}, and a waiting message was sent by its time. */
+    boolean hasMessageBeforeCutoff(int slot) {
+        return Cutoff.isNextTurnOf(asStored(slot))
+                && mailboxes.of(name[slot]).stream()
+                        .anyMatch(each -> each.message().sentAt() <= nextTurnAt[slot]);
     }
 
     private long turnAt(int slot) {
@@ -314,11 +320,11 @@ final class EntryColumns {
         return mailboxes.calledNames();
     }
 
-    /** The slots of the workers with an attempt. */
+    /** The slots of the workers with an attempt, the highest first, so that a loop over them can remove workers. */
     int[] running() {
         int[] slots = new int[running.cardinality()];
-        for (int index = 0, slot = -1; index < slots.length; index++) {
-            slot = running.nextSetBit(slot + 1);
+        for (int index = 0, slot = size; index < slots.length; index++) {
+            slot = running.previousSetBit(slot - 1);
             slots[index] = slot;
         }
         return slots;

@@ -305,6 +305,9 @@ final class ExchangeHandler {
         private void begin(int slot, WorkerEntry entry, @Nullable Envelope message) {
             statistics.recordWait(slot, now);
             boolean isRepeat = message != null && mail.hasKey(message.message(), now);
+            if (message == null && workers.firstMessage(slot) != null) {
+                mail.keepWorker(workers.name[slot]);
+            }
             lifecycle.begin(slot, entry, exchange.firstToken() + due.size(), exchange, message, isRepeat);
             due.add(workers.asStored(slot));
             if (changes.recordsAttemptsOf(entry)) {
@@ -353,13 +356,7 @@ final class ExchangeHandler {
         }
         long turnAt = workers.scheduledAt(slot, message);
         boolean isTurnFirst = turnAt < message.dueAt() || (turnAt <= now && mustWait(message, request));
-        return isTurnFirst && !(message.dueAt() <= now && hasMessageBeforeCutoff(slot)) ? null : message;
-    }
-
-    private boolean hasMessageBeforeCutoff(int slot) {
-        return Cutoff.isNextTurnOf(workers.asStored(slot))
-                && workers.mailboxes.of(workers.name[slot]).stream()
-                        .anyMatch(each -> each.message().sentAt() <= workers.nextTurnAt[slot]);
+        return isTurnFirst && !(message.dueAt() <= now && workers.hasMessageBeforeCutoff(slot)) ? null : message;
     }
 
     /** Whether a message waits for the store. Only its own arrival counts, so later sends do not delay it. */

@@ -117,7 +117,7 @@ public final class MailOperations {
         }
         mail.remove(envelope);
         mail.reply(envelope.message(), 0, null, "An operator has discarded the message", now);
-        if (envelope.status() == Envelope.Status.CREATING) {
+        if (envelope.hasCreatedWorker()) {
             mail.undoCreation(name, now);
         }
         return true;

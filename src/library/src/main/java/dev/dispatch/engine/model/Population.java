@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Adds the workers of a roster, and removes them. It keeps the tombstones of those that have ended, and the answers to
@@ -73,7 +74,7 @@ final class Population {
     }
 
     /** Replaces a worker by its tombstone. The worker of the last slot moves into the free one. */
-    void end(int slot, WorkerSnapshot.Cause cause, long at) {
+    void end(int slot, WorkerSnapshot.@Nullable Cause cause, long at) {
         WorkerSnapshot ended = workers.asStored(slot).ended(cause, at);
         changes.ended(ended);
         endListener.accept(ended);

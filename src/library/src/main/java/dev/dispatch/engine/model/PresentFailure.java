@@ -3,8 +3,10 @@ package dev.dispatch.engine.model;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Failure;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +44,19 @@ public final class PresentFailure {
         }
         Failure failure = of(workers, slot);
         return failure != null && FailureGroup.includes(cause, failure.cause());
+    }
+
+    /** A living worker as a lookup or a query answers it. */
+    static WorkerSnapshot describe(EntryColumns workers, int slot) {
+        WorkerSnapshot worker = workers.asStored(slot);
+        Failure failure = ofMessage(WorkerEntry.of(worker), workers.firstMessage(slot));
+        return failure == null ? worker : worker.withMessageFailure(failure.message());
+    }
+
+    /** What a {@code Status} shows for the answer of {@link #describe}; null if the worker is not failing. */
+    public static @Nullable String text(WorkerSnapshot worker) {
+        WorkerEntry entry = WorkerEntry.of(worker);
+        return entry.isFailing() ? Objects.requireNonNull(entry.failure()).message() : worker.messageFailure();
     }
 
     /** The failure of the first message of a worker; null if there is none. */

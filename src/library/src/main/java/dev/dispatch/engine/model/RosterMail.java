@@ -231,8 +231,8 @@ public final class RosterMail {
      */
     void endAttempt(int slot, WorkerEntry entry, TurnResult result, long now) {
         Envelope first = Objects.requireNonNull(workers.firstMessage(slot));
-        boolean undoesCreation =
-                result.outcome() == TurnResult.Outcome.DUPLICATE && first.status() == Envelope.Status.CREATING;
+        boolean undoesCreation = first.hasCreatedWorker()
+                && (result.outcome() == TurnResult.Outcome.DUPLICATE || result.outcome() == TurnResult.Outcome.GAVE_UP);
         switch (result.outcome()) {
             case POSTPONED, SNOOZED -> {
                 long dueAt = result.next().at();
@@ -380,6 +380,9 @@ public final class RosterMail {
         mailboxes.remove(first);
         workers.refresh(slot);
         addDeadLetter(first, reason, 0, now);
+        if (first.hasCreatedWorker()) {
+            undoCreation(first.name(), now);
+        }
     }
 
     /**
@@ -561,8 +564,9 @@ public final class RosterMail {
     }
 
     /**
-     * Removes a worker that a repeat has created, because a repeat must not bring back a worker that has ended. If
-     * another message waits, the worker stays, and counts as created by that message.
+     * Removes a worker whose first message is gone without a success. So a repeat does not bring back a worker that has
+     * ended, and a rejected message does not take the name from a later enlist. If another message waits, the worker
+     * stays, and counts as created by that message.
      */
     void undoCreation(String name, long now) {
         int slot = workers.find(name);
@@ -570,19 +574,25 @@ public final class RosterMail {
         if (next != null) {
             replaceFirst(next.with(Envelope.Status.CREATING));
         } else if (slot != NameIndex.ABSENT) {
-            lifecycle.terminate(slot, workers.entry(slot), now);
+            lifecycle.undoCreation(slot, now);
+        }
+    }
+
+    /** Keeps a worker even if the message that created it never succeeds, because a command or a turn relies on it. */
+    void keepWorker(String name) {
+        Envelope first = mailboxes.first(name);
+        if (first != null && isProvisional(name)) {
+            replaceFirst(first.with(Envelope.Status.WAITING));
         }
     }
 
     /**
-     * Keeps a worker even if the message that created it turns out to be a repeat, because the caller of an enlist or
-     * an update now relies on the worker.
+     * Whether a worker will be removed unless its first message succeeds. An enlist of the outbox or of a turn waits
+     * for that outcome, because it cannot tell its caller that the name was taken.
      */
-    void keepWorker(String name) {
+    public boolean isProvisional(String name) {
         Envelope first = mailboxes.first(name);
-        if (first != null && first.status() == Envelope.Status.CREATING && workers.find(name) != NameIndex.ABSENT) {
-            replaceFirst(first.with(Envelope.Status.WAITING));
-        }
+        return first != null && first.hasCreatedWorker() && workers.find(name) != NameIndex.ABSENT;
     }
 
     // Erasure

@@ -75,7 +75,12 @@ final class RosterSearch {
         return switch (detail) {
             case SHORT_KEY, SAMPLE -> hit.withShortKey();
             case WHOLE_KEY -> hit;
-            case WORKER -> new Hit(hit.name(), hit.rank(), hit.value(), workers.snapshotOf(hit.name()));
+            case WORKER ->
+                new Hit(
+                        hit.name(),
+                        hit.rank(),
+                        hit.value(),
+                        PresentFailure.describe(workers, workers.find(hit.name())));
         };
     }
 

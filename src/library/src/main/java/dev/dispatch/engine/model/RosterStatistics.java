@@ -124,7 +124,7 @@ final class RosterStatistics {
                 workers.size(),
                 counts.failing() + failingOnlyByMessage(),
                 counts.paused(),
-                counts.gaveUp() + counts.pausedByCrashes(),
+                counts.gaveUp(),
                 mail,
                 bytes);
     }

@@ -1,11 +1,12 @@
 package dev.dispatch.engine.model;
 
-import static dev.dispatch.engine.model.WorkerLifecycle.Phase.ENDED;
-import static dev.dispatch.engine.model.WorkerLifecycle.Phase.FAILING;
-import static dev.dispatch.engine.model.WorkerLifecycle.Phase.PAUSED;
-import static dev.dispatch.engine.model.WorkerLifecycle.Phase.PAUSING;
-import static dev.dispatch.engine.model.WorkerLifecycle.Phase.RUNNING;
-import static dev.dispatch.engine.model.WorkerLifecycle.Phase.WAITING;
+import static dev.dispatch.engine.model.value.WaitReason.DELAY;
+import static dev.dispatch.engine.model.value.WaitReason.DUE;
+import static dev.dispatch.engine.model.value.WaitReason.GAVE_UP;
+import static dev.dispatch.engine.model.value.WaitReason.HANDLER;
+import static dev.dispatch.engine.model.value.WaitReason.PAUSED;
+import static dev.dispatch.engine.model.value.WaitReason.PAUSED_IN_DELAY;
+import static dev.dispatch.engine.model.value.WaitReason.SCHEDULE;
 
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Envelope;
@@ -14,16 +15,16 @@ import dev.dispatch.engine.model.value.EntryBuilder;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.StateChange;
 import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.TurnResult;
+import dev.dispatch.engine.model.value.WaitReason;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Attempt;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.model.value.WorkerEntry.Failure;
 import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,18 +32,9 @@ import org.jspecify.annotations.Nullable;
  * store must get the change. Every change of a worker goes through a method of this class. Only a load and a merge
  * bypass it, because they copy whole workers.
  *
- * <pre>{@code
- *                       begin               finish
- * enlist --> WAITING ----------> RUNNING ----------> ENDED <-- terminate, in any phase
- *             |  ^   <----------  |   ^
- *             |  |     complete   |   |
- *       pause |  | resume    fail |   | begin, after the backoff
- *             v  |                v   |
- *            PAUSED              FAILING
- * }</pre>
- *
- * <p>The diagram shows the common transitions, and {@link Event} lists all of them. A <em>turn</em> is one scheduled
- * step of a worker. An <em>attempt</em> is one try to run that turn, or to handle a message.
+ * <p>A worker either runs an attempt, or waits for a {@link WaitReason}. {@link Event} lists what can happen to it. A
+ * <em>turn</em> is one scheduled step of a worker. An <em>attempt</em> is one try to run that turn, or to handle a
+ * message.
  *
  * <h2>Who calls this class</h2>
  *
@@ -84,88 +76,75 @@ import org.jspecify.annotations.Nullable;
  */
 final class WorkerLifecycle {
 
-    /** Where a worker is in its life. The phase is derived from the entry, so the two cannot disagree. */
-    enum Phase {
-        /** The worker waits for its next turn. */
-        WAITING,
-        /** An instance has taken an attempt of the turn or of a message, and has not reported its result yet. */
-        RUNNING,
-        /** The last attempt has failed, and the worker waits for the retry. */
-        FAILING,
-        /** The worker was paused while it was running. The result of that attempt still counts. */
-        PAUSING,
-        /** No attempt begins until the worker is resumed. */
-        PAUSED,
-        /** The worker has finished or was terminated. It has a tombstone instead of an entry. */
-        ENDED;
-
-        static Phase of(WorkerEntry entry) {
-            if (entry.attempt() != null) {
-                return entry.paused() ? PAUSING : RUNNING;
-            }
-            if (entry.paused()) {
-                return PAUSED;
-            }
-            return entry.isFailing() ? FAILING : WAITING;
-        }
-    }
-
-    /** What can happen to a worker, with the phases before and after. An event without {@code to} keeps the phase. */
-    @SuppressWarnings("ImmutableEnumChecker") // the sets are private, and never change
+    /** What can happen to a living worker. {@link #after} is the table of what each event does to its wait. */
     enum Event {
-        BEGIN(from(WAITING, FAILING), to(RUNNING)),
-        COMPLETE(from(RUNNING, PAUSING), to(WAITING, PAUSED)),
-        FAIL(from(RUNNING, PAUSING), to(FAILING, PAUSED)),
-        GIVE_UP(from(RUNNING, PAUSING), to(PAUSED)),
-        SKIP(from(RUNNING, PAUSING), to(WAITING, PAUSED)),
-        SNOOZE(from(RUNNING, PAUSING), to(WAITING, FAILING, PAUSED)),
-        RECEIVE(from(RUNNING, PAUSING), to(WAITING, FAILING, PAUSED)),
-        CONTINUE(from(WAITING, FAILING, PAUSED), to(RUNNING, PAUSING)),
-        FINISH(from(RUNNING, PAUSING), to(ENDED)),
-        CRASH(from(RUNNING, PAUSING), to(WAITING, FAILING, PAUSED)),
-        LOSE(from(RUNNING, PAUSING), to(WAITING, FAILING, PAUSED)),
-        ABANDON(from(RUNNING, PAUSING), to(WAITING, FAILING, PAUSED)),
-        UPDATE(from(WAITING, FAILING, PAUSED), to(WAITING, PAUSED)),
-        RESCHEDULE(from(WAITING, FAILING, PAUSED)),
-        RUN_NOW(from(WAITING, FAILING, RUNNING)),
-        PAUSE(living(), to(PAUSED, PAUSING)),
-        RESUME(living(), to(WAITING, FAILING, RUNNING)),
-        HOLD(living()),
-        TERMINATE(living(), to(ENDED));
+        // Between two attempts
+        BEGIN,
+        /** A pipeline has gone on with its next message. */
+        CONTINUE,
+        /** An update has changed the state, but not the schedule. */
+        UPDATE,
+        /** A put has replaced the state, or an update has changed the schedule. */
+        REPLACE,
+        RESCHEDULE,
 
-        private final Set<Phase> from;
-        private final Set<Phase> to;
+        // At any time
+        RUN_NOW,
+        PAUSE,
+        RESUME,
+        HOLD,
 
-        Event(Set<Phase> from) {
-            this(from, Set.of());
-        }
-
-        Event(Set<Phase> from, Set<Phase> to) {
-            this.from = from;
-            this.to = to;
-        }
+        // At the end of an attempt
+        /** A turn has succeeded, or a job has skipped its run. */
+        COMPLETE,
+        FAIL,
+        RETRY_AFTER,
+        SNOOZE,
+        /** A turn has used up its attempts, and its worker has a handler for that. */
+        USE_UP,
+        GIVE_UP,
+        /** The attempt of a message has ended, and has left the scheduled turn alone. */
+        RECEIVE,
+        /** A message has moved the scheduled turn. */
+        MOVE_TURN,
+        /** A message has used up its attempts while the turn has waited for it. */
+        RELEASE_TURN,
+        /** An attempt will never have a result. */
+        LOSE;
 
         boolean isAllowedFor(WorkerEntry entry) {
-            return from.contains(Phase.of(entry));
+            boolean isRunning = entry.attempt() != null;
+            return switch (this) {
+                case BEGIN -> !isRunning && !entry.paused();
+                case CONTINUE, UPDATE, REPLACE, RESCHEDULE -> !isRunning;
+                case RUN_NOW -> !entry.paused();
+                case PAUSE, RESUME, HOLD -> true;
+                default -> isRunning;
+            };
         }
 
-        private void check(WorkerEntry entry, Phase after) {
-            Phase before = Phase.of(entry);
-            if (!from.contains(before) || !(to.isEmpty() ? after == before : to.contains(after))) {
-                throw new IllegalStateException("%s cannot lead from %s to %s".formatted(this, before, after));
-            }
-        }
-
-        private static Set<Phase> from(Phase first, Phase... others) {
-            return EnumSet.of(first, others);
-        }
-
-        private static Set<Phase> to(Phase first, Phase... others) {
-            return EnumSet.of(first, others);
-        }
-
-        private static Set<Phase> living() {
-            return EnumSet.complementOf(EnumSet.of(ENDED));
+        WaitReason after(WaitReason before) {
+            WaitReason plain = before.isPaused() ? PAUSED : SCHEDULE;
+            WaitReason delayed = before.isPaused() ? PAUSED_IN_DELAY : DELAY;
+            return switch (this) {
+                case BEGIN, CONTINUE, RESCHEDULE, HOLD, RECEIVE, LOSE -> before;
+                case COMPLETE, FAIL -> plain;
+                case RETRY_AFTER -> delayed;
+                case SNOOZE -> before == HANDLER || before == GAVE_UP ? before : delayed; // the handler has snoozed
+                case USE_UP -> before.isPaused() ? GAVE_UP : HANDLER;
+                case GIVE_UP -> GAVE_UP;
+                case UPDATE -> before == GAVE_UP || before.isDelayed() ? before : plain;
+                case REPLACE, MOVE_TURN -> before == GAVE_UP ? before : plain;
+                case RELEASE_TURN -> before == SCHEDULE ? DUE : before;
+                case RUN_NOW -> before == DELAY ? SCHEDULE : before;
+                case PAUSE ->
+                    switch (before) {
+                        case SCHEDULE, DUE, PAUSED -> PAUSED;
+                        case DELAY, PAUSED_IN_DELAY -> PAUSED_IN_DELAY;
+                        case HANDLER, GAVE_UP -> GAVE_UP;
+                    };
+                case RESUME -> before == PAUSED_IN_DELAY ? DELAY : before.isPaused() ? SCHEDULE : before;
+            };
         }
     }
 
@@ -236,7 +215,7 @@ final class WorkerLifecycle {
                 message,
                 isRepeat);
         next.holds = TurnHolds.NONE; // all have expired
-        transition(Event.BEGIN, slot, entry, next.build(), dueAt);
+        transition(Event.BEGIN, slot, entry, next, dueAt);
     }
 
     /**
@@ -250,11 +229,13 @@ final class WorkerLifecycle {
         switch (result.outcome()) {
             case COMPLETED -> complete(slot, entry, result, now, mustSave);
             case FINISHED -> finish(slot, entry, result, now);
-            case GAVE_UP -> giveUp(slot, entry, result, now);
+            case GAVE_UP -> giveUp(slot, entry, afterResult(entry, result, now), lastFailure(entry, result, now));
             case SKIPPED -> skip(slot, entry, result, now);
             case POSTPONED -> postpone(slot, entry, result.next());
             case SNOOZED -> snooze(slot, entry, result.next().at(), now, mustSave);
-            default -> fail(slot, entry, result, now, mustSave);
+            case RETRY_AFTER -> fail(Event.RETRY_AFTER, slot, entry, result, now, mustSave);
+            case USED_UP -> fail(Event.USE_UP, slot, entry, result, now, mustSave);
+            default -> fail(Event.FAIL, slot, entry, result, now, mustSave);
         }
     }
 
@@ -276,7 +257,6 @@ final class WorkerLifecycle {
      * called {@code Turn.finish}.
      */
     void finish(int slot, WorkerEntry entry, TurnResult result, long now) {
-        Event.FINISH.check(entry, ENDED);
         commitTurn(slot, entry, result, WorkerSnapshot.NEVER, now);
         changes.saveLater(slot);
         remove(slot, WorkerSnapshot.Cause.FALLEN, now); // the cause of each end by the worker itself
@@ -291,7 +271,7 @@ final class WorkerLifecycle {
         next.runs = entry.runs().afterTurn();
         next.failure = Failure.resolved(entry.failure());
         next.setSchedule(result.next());
-        transition(Event.COMPLETE, slot, entry, next.build(), dueAt);
+        transition(Event.COMPLETE, slot, entry, next, dueAt);
         workers.turns[slot]++;
         workers.traces.remove(result.name());
     }
@@ -308,16 +288,18 @@ final class WorkerLifecycle {
     void receive(int slot, WorkerEntry entry, TurnResult result, long now) {
         EntryBuilder next = afterResult(entry, result, now);
         next.state = Objects.requireNonNullElse(result.state(), entry.state());
+        Attempt attempt = entry.runningAttempt();
         long dueAt = workers.nextTurnAt[slot];
-        long dueBefore = entry.runningAttempt().dueAt();
-        if (result.outcome() == TurnResult.Outcome.COMPLETED && !result.next().equals(entry.deadline(dueBefore))) {
-            // The message has moved the scheduled turn, which counts like an update
-            dueAt = entry.runs().dueAt(dueAt, result.next().at(), now);
-            next.failure = Failure.resolved(entry.failure());
-            next.runs = entry.runs().afterUpdate(result.next().at() <= now);
-            next.setSchedule(result.next());
+        if (result.outcome() == TurnResult.Outcome.COMPLETED
+                && !result.next().equals(entry.deadline(attempt.dueAt()))) {
+            moveTurn(Event.MOVE_TURN, slot, entry, next, result.next(), now);
+        } else {
+            boolean releasesTurn = result.outcome() == TurnResult.Outcome.GAVE_UP
+                    && !result.isRejection()
+                    && Objects.requireNonNull(attempt.message()).attempts() > 0
+                    && dueAt <= now;
+            transition(releasesTurn ? Event.RELEASE_TURN : Event.RECEIVE, slot, entry, next, dueAt);
         }
-        transition(Event.RECEIVE, slot, entry, next.build(), dueAt);
         changes.save(slot);
     }
 
@@ -327,16 +309,21 @@ final class WorkerLifecycle {
      * paused or held by now.
      */
     void continueWith(int slot, WorkerEntry entry, Envelope next, Attempt last, TurnResult result) {
-        transition(Event.CONTINUE, slot, entry, entry.continuedWith(next, last, result), workers.nextTurnAt[slot]);
+        transition(
+                Event.CONTINUE,
+                slot,
+                entry,
+                new EntryBuilder(entry.continuedWith(next, last, result)),
+                workers.nextTurnAt[slot]);
     }
 
     // Turns that do not succeed
 
     /**
-     * Keeps the old state after a failed attempt, and schedules the retry. The retry is due at the time that
-     * {@code RetryBackoff} has put in the result, or now if {@code run} was called during the attempt.
+     * Keeps the old state after a failed attempt, and schedules the retry. The retry is due at the time that the result
+     * has, or now if {@code run} was called during the attempt.
      */
-    private void fail(int slot, WorkerEntry entry, TurnResult result, long now, boolean mustSave) {
+    private void fail(Event event, int slot, WorkerEntry entry, TurnResult result, long now, boolean mustSave) {
         EntryBuilder next = afterResult(entry, result, now);
         next.failure = Failure.ofRunningAttempt(entry, result.failure(), result.cause(), now);
         next.runs = entry.runs().afterAttempt();
@@ -345,20 +332,15 @@ final class WorkerLifecycle {
             retryAt = Math.min(now, retryAt);
             next.runs = next.runs.withEarlyRetry();
         }
-        transition(Event.FAIL, slot, entry, next.build(), retryAt);
+        transition(event, slot, entry, next, retryAt);
         changes.attemptEnded(slot, entry, mustSave);
     }
 
-    /**
-     * Pauses a worker whose turn has used up its attempts. The turn stays due, so it runs again after {@link #resume}.
-     */
-    private void giveUp(int slot, WorkerEntry entry, TurnResult result, long now) {
-        EntryBuilder next = afterResult(entry, result, now);
-        Failure failure = lastFailure(entry, result, now);
+    /** Pauses a worker that gets no further attempt. The turn stays due, so it runs again after {@link #resume}. */
+    private void giveUp(int slot, WorkerEntry entry, EntryBuilder next, Failure failure) {
         next.failure = failure;
-        next.paused = true;
         next.runs = entry.runs().afterAttempt().afterUpdate(true);
-        transition(Event.GIVE_UP, slot, entry, next.build(), failure.dueAt());
+        transition(Event.GIVE_UP, slot, entry, next, failure.dueAt());
         changes.save(slot);
     }
 
@@ -374,10 +356,10 @@ final class WorkerLifecycle {
         next.runs = entry.runs().afterTurn();
         next.setSchedule(result.next());
         transition(
-                Event.SKIP,
+                Event.COMPLETE,
                 slot,
                 entry,
-                next.build(),
+                next,
                 entry.runs().addsTurn() ? now : result.next().at());
         workers.turns[slot]++;
         changes.save(slot);
@@ -412,8 +394,7 @@ final class WorkerLifecycle {
         next.attempt = null;
         next.runs =
                 entry.runs().afterSnooze(entry.turnDueAt(entry.runningAttempt().dueAt()));
-        transition(
-                Event.SNOOZE, slot, entry, next.build(), entry.runs().retriesAtOnce() ? Math.min(now, until) : until);
+        transition(Event.SNOOZE, slot, entry, next, entry.runs().retriesAtOnce() ? Math.min(now, until) : until);
         changes.attemptEnded(slot, entry, mustSave);
     }
 
@@ -432,7 +413,7 @@ final class WorkerLifecycle {
      *   <li>After the first crash, the turn runs again at once.
      *   <li>After the second crash in a row, the worker is a <em>suspect</em>. It waits 10 s, so the lost instances
      *       have time to restart. Each instance then runs one suspect at a time.
-     *   <li>After the third crash in a row, the worker is paused. If it was handling a message, that message becomes a
+     *   <li>After the third crash in a row, the worker gives up. If it was handling a message, that message becomes a
      *       dead letter instead.
      * </ol>
      *
@@ -442,15 +423,16 @@ final class WorkerLifecycle {
     void crash(int slot, WorkerEntry entry, long now) {
         EntryBuilder next = afterLoss(entry, now);
         next.crashes = entry.crashes() + 1;
-        if (entry.isSuspect() && entry.isReceiving()) {
+        if (entry.isSuspect() && !entry.isReceiving()) {
+            giveUp(slot, entry, next, Failure.ofRunningAttempt(entry, Failure.crashed(next.crashes), 0, now));
+            return;
+        }
+        if (entry.isSuspect()) {
             clearSuspicion(next); // the message is to blame, so RunningAttempts makes it a dead letter
-        } else if (entry.isSuspect()) {
-            next.paused = true;
-            next.failure = Failure.ofRunningAttempt(entry, Failure.crashed(next.crashes), 0, now);
         } else if (next.crashes == WorkerEntry.CRASHES_OF_A_SUSPECT) {
             next.holds = entry.holds().forRestart(now + RESTART_MILLIS);
         }
-        transition(Event.CRASH, slot, entry, next.build(), workers.nextTurnAt[slot]);
+        transition(Event.LOSE, slot, entry, next, workers.nextTurnAt[slot]);
         changes.save(slot);
     }
 
@@ -480,7 +462,7 @@ final class WorkerLifecycle {
     void abandon(int slot, WorkerEntry entry) {
         EntryBuilder next = new EntryBuilder(entry);
         next.attempt = null;
-        transition(Event.ABANDON, slot, entry, next.build(), workers.nextTurnAt[slot]);
+        transition(Event.LOSE, slot, entry, next, workers.nextTurnAt[slot]);
         if (changes.recordsAttemptsOf(entry)) {
             changes.save(slot); // the store may have the attempt as running
         } else {
@@ -494,49 +476,58 @@ final class WorkerLifecycle {
      * can tell a lost run from a missed one.
      */
     void lose(int slot, WorkerEntry entry, long now) {
-        transition(Event.LOSE, slot, entry, afterLoss(entry, now).build(), workers.nextTurnAt[slot]);
+        transition(Event.LOSE, slot, entry, afterLoss(entry, now), workers.nextTurnAt[slot]);
         changes.save(slot);
     }
 
     // Commands of the application, which CommandHandler has deduplicated
 
     /**
-     * Replaces the state between two attempts, and resets the backoff. If the caller waits for the store, the next turn
-     * waits for that save too.
+     * Replaces the state between two attempts. If the caller waits for the store, the next turn waits for that save
+     * too.
      */
-    void update(int slot, WorkerEntry entry, byte[] state, boolean keepsTurnId, Deadline deadline, long now) {
+    void update(int slot, WorkerEntry entry, byte[] state, StateChange change, Deadline deadline, long now) {
         EntryBuilder next = nextVersion(entry, now);
         next.state = state;
-        next.edit = keepsTurnId || Arrays.equals(entry.state(), state) ? entry.edit() : entry.checksumWith(state);
+        boolean keepsTurnId = change != StateChange.OTHER_TURN || Arrays.equals(entry.state(), state);
+        next.edit = keepsTurnId ? entry.edit() : entry.checksumWith(state);
         next.holds = entry.holds().forUpdate(0);
-        next.runs = entry.runs().afterUpdate(deadline.at() <= now);
-        next.failure = Failure.resolved(entry.failure());
-        next.setSchedule(deadline);
-        long dueAt = entry.runs().dueAt(workers.nextTurnAt[slot], deadline.at(), now);
-        transition(Event.UPDATE, slot, entry, next.build(), dueAt);
+        moveTurn(change == StateChange.SAME_SCHEDULE ? Event.UPDATE : Event.REPLACE, slot, entry, next, deadline, now);
         changes.stateReplaced(slot);
+    }
+
+    /** Gives the turn the deadline of a new state, and resets its backoff, as far as the wait of the worker allows. */
+    private void moveTurn(Event event, int slot, WorkerEntry entry, EntryBuilder next, Deadline deadline, long now) {
+        WaitReason wait = event.after(entry.waitReason());
+        long dueAt = workers.nextTurnAt[slot];
+        if (!wait.isDelayed()) {
+            next.failure =
+                    wait == GAVE_UP ? Failure.moved(entry.failure(), deadline.at()) : Failure.resolved(entry.failure());
+            next.runs = entry.runs().afterUpdate(deadline.at() <= now);
+            next.setSchedule(deadline);
+            dueAt = entry.runs().dueAt(dueAt, deadline.at(), now);
+        }
+        transition(event, slot, entry, next, dueAt);
     }
 
     /** Makes the next attempt due now, for {@code Workers.run}. A running worker takes one more turn afterwards. */
     void runNow(int slot, WorkerEntry entry, long now) {
         EntryBuilder next = nextVersion(entry, now);
         long dueAt = workers.nextTurnAt[slot];
-        if (Phase.of(entry) == RUNNING && !entry.isReceiving()) {
+        if (entry.attempt() != null && !entry.isReceiving()) {
             next.runs = entry.runs().duringAttempt();
         } else {
             boolean isEarlyRetry = entry.isFailing() && now < dueAt;
             next.runs = (isEarlyRetry ? entry.runs().withEarlyRetry() : entry.runs()).betweenAttempts();
             dueAt = Math.min(now, dueAt);
         }
-        transition(Event.RUN_NOW, slot, entry, next.build(), dueAt);
+        transition(Event.RUN_NOW, slot, entry, next, dueAt);
         changes.save(slot);
     }
 
     /** Lets no further attempt begin. A running attempt goes on, and its result counts. */
     void pause(int slot, WorkerEntry entry, long now) {
-        EntryBuilder next = nextVersion(entry, now);
-        next.paused = true;
-        transition(Event.PAUSE, slot, entry, next.build(), workers.nextTurnAt[slot]);
+        transition(Event.PAUSE, slot, entry, nextVersion(entry, now), workers.nextTurnAt[slot]);
         changes.save(slot);
     }
 
@@ -547,25 +538,28 @@ final class WorkerLifecycle {
     void resume(int slot, WorkerEntry entry, long now) {
         EntryBuilder next = nextVersion(entry, now);
         if (entry.paused()) {
-            next.paused = false;
             next.failure = entry.hasGivenUp() ? Failure.resolved(entry.failure()) : entry.failure();
             clearSuspicion(next);
         }
-        transition(Event.RESUME, slot, entry, next.build(), workers.nextTurnAt[slot]);
+        transition(Event.RESUME, slot, entry, next, workers.nextTurnAt[slot]);
         changes.save(slot);
     }
 
     /**
-     * Removes a worker in any phase, and the next save writes its end. The result of a running attempt will be refused.
-     * A new worker of the same name waits until that attempt is over.
+     * Removes a worker, whatever it is doing, and the next save writes its end. The result of a running attempt will be
+     * refused. A new worker of the same name waits until that attempt is over.
      */
     void terminate(int slot, WorkerEntry entry, long now) {
-        Event.TERMINATE.check(entry, ENDED);
         workers.traces.remove(workers.name[slot]);
         remove(slot, WorkerSnapshot.Cause.TERMINATED, now);
     }
 
     // Changes that the engine makes by itself
+
+    /** Removes a worker that only a failed message has created. Its end has no cause, so no caller finds it. */
+    void undoCreation(int slot, long now) {
+        remove(slot, null, now);
+    }
 
     /**
      * Applies a schedule that a deploy has changed, or corrects a deadline. Keeps the version, so that any other change
@@ -574,7 +568,7 @@ final class WorkerLifecycle {
     void reschedule(int slot, WorkerEntry entry, Deadline deadline) {
         EntryBuilder next = new EntryBuilder(entry);
         next.setSchedule(deadline);
-        transition(Event.RESCHEDULE, slot, entry, next.build(), deadline.at());
+        transition(Event.RESCHEDULE, slot, entry, next, deadline.at());
         changes.save(slot);
     }
 
@@ -585,7 +579,7 @@ final class WorkerLifecycle {
     void hold(int slot, WorkerEntry entry, TurnHolds holds) {
         EntryBuilder next = new EntryBuilder(entry);
         next.holds = holds;
-        transition(Event.HOLD, slot, entry, next.build(), workers.nextTurnAt[slot]);
+        transition(Event.HOLD, slot, entry, next, workers.nextTurnAt[slot]);
     }
 
     // Steps that the events share
@@ -624,17 +618,22 @@ final class WorkerLifecycle {
     }
 
     /**
-     * Checks that the event is allowed, and stores the new entry with its deadline. {@link EntryColumns#set} then wakes
-     * the turn loop for that deadline, unless the answer to a running exchange will tell it.
+     * Checks that the event is allowed, and stores the new entry with its wait and its deadline.
+     * {@link EntryColumns#set} then wakes the turn loop for that deadline, unless the answer to a running exchange will
+     * tell it.
      */
-    private void transition(Event event, int slot, WorkerEntry before, WorkerEntry after, long dueAt) {
-        event.check(before, Phase.of(after));
+    private void transition(Event event, int slot, WorkerEntry before, EntryBuilder next, long dueAt) {
+        if (!event.isAllowedFor(before)) {
+            throw new IllegalStateException("%s is not allowed for a worker that is %s"
+                    .formatted(event, before.attempt() != null ? "running" : before.waitReason()));
+        }
+        next.waitReason = event.after(before.waitReason());
         workers.nextTurnAt[slot] = dueAt;
-        workers.set(slot, after);
+        workers.set(slot, next.build());
     }
 
     /** Replaces a worker by a tombstone. The roster queues the end for the next save. */
-    private void remove(int slot, WorkerSnapshot.Cause cause, long now) {
+    private void remove(int slot, WorkerSnapshot.@Nullable Cause cause, long now) {
         population.end(slot, cause, Math.max(now, workers.enlistedAt[slot]));
     }
 

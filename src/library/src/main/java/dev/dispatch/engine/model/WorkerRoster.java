@@ -136,7 +136,8 @@ public final class WorkerRoster {
     }
 
     public @Nullable WorkerSnapshot find(String name) {
-        return workers.snapshotOf(name);
+        int slot = workers.find(name);
+        return slot == NameIndex.ABSENT ? null : PresentFailure.describe(workers, slot);
     }
 
     public WorkerLookupResult lookUp(String name) {

@@ -7,6 +7,7 @@ import dev.dispatch.engine.model.schedule.DeadlineCheck;
 import dev.dispatch.engine.model.schedule.Timing;
 import dev.dispatch.engine.model.value.ScheduleType;
 import dev.dispatch.engine.model.value.TurnResult.Outcome;
+import dev.dispatch.engine.model.value.WaitReason;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.turn.limits.RetryBackoff;
@@ -17,10 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * An attempt of a worker's scheduled turn. A {@link GiveUpHandler} runs as one more attempt after the last one. The
- * stored failure marks that attempt, so the roster needs no rule for it, and a failover does not lose it.
- */
+/** An attempt of a worker's scheduled turn. A {@link GiveUpHandler} runs as one more attempt after the last one. */
 final class ScheduledTask<S> implements TurnTask<S> {
     private static final long UNKNOWN_JOB_MILLIS = 2_000;
 
@@ -133,7 +131,7 @@ final class ScheduledTask<S> implements TurnTask<S> {
 
     /** Null unless this attempt calls the handler instead of the turn. */
     private @Nullable GiveUpHandler<S> dueHandler() {
-        return entry.hasUsedUpAttempts() ? handler() : null;
+        return entry.waitReason() == WaitReason.HANDLER ? handler() : null;
     }
 
     private @Nullable GiveUpHandler<S> handler() {
@@ -195,7 +193,8 @@ final class ScheduledTask<S> implements TurnTask<S> {
                     return skip(timing, failure, nextRunAt);
                 }
             }
-            return new Ending(Outcome.FAILED, entry, retryAt, failure.text());
+            return new Ending(
+                    failure.retryAt() != null ? Outcome.RETRY_AFTER : Outcome.FAILED, entry, retryAt, failure.text());
         }
         if (before != null && handler() != null) {
             return handlerRunsNext(WorkerEntry.Failure.gaveUpAfter(failedAttempts() + 1, failure.text()));
@@ -216,7 +215,7 @@ final class ScheduledTask<S> implements TurnTask<S> {
 
     /** Keeps the deadline of this attempt, so that the handler does not queue behind a backlog. */
     private Ending handlerRunsNext(String failure) {
-        return new Ending(Outcome.FAILED, entry, attemptDueAt, failure);
+        return new Ending(Outcome.USED_UP, entry, attemptDueAt, failure);
     }
 
     /** The retry is due after the backoff, or at the next turn of the schedule if that comes first. */

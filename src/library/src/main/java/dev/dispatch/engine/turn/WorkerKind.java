@@ -232,15 +232,15 @@ public record WorkerKind<S>(
         return timing(codec.read(WorkerEntry.of(living).state()).state());
     }
 
-    /** Whether an attempt has given a worker a state with another schedule. A deploy or the clock does not count. */
-    boolean hasChangedSchedule(WorkerSnapshot attempted, S after) {
-        S before = codec.read(WorkerEntry.of(attempted).state()).state(); // the attempt may have modified its copy
+    /** Whether the next state of a worker has another schedule. A deploy or the clock does not count. */
+    public boolean hasChangedSchedule(WorkerSnapshot worker, S after) {
         try {
+            S before = read(worker).state(); // the application may have modified its copy
             // Asks twice, because the application may compute a time from the clock
             Timing first = timing(before);
             return !timing(after).isBetween(first, timing(before));
         } catch (RuntimeException e) {
-            log.debug("The schedule of {} ({}) failed; an attempt has repaired the state", attempted.name(), name, e);
+            log.debug("The schedule of {} ({}) failed; the next state repairs it", worker.name(), name, e);
             return true;
         }
     }

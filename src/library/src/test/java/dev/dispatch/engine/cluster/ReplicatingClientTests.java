@@ -27,6 +27,7 @@ import dev.dispatch.engine.model.value.Acknowledgment;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RejectedWorker;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.StateChange;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.testing.TestSettings;
@@ -210,7 +211,7 @@ class ReplicatingClientTests {
                 read.enlistedAt(),
                 WorkerEntry.of(read).revision(),
                 new byte[] {'2'},
-                false,
+                StateChange.OTHER_TURN,
                 new WorkerEntry.Deadline(5, 1, 5),
                 2);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.EntryBuilder;
 import dev.dispatch.engine.model.value.TurnHolds;
+import dev.dispatch.engine.model.value.WaitReason;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.testing.Slow;
@@ -33,7 +34,7 @@ class DeadlineIndexTests {
                 int slot = random.nextInt(workers.size());
                 workers.nextTurnAt[slot] = at;
                 EntryBuilder changed = new EntryBuilder(entry);
-                changed.paused = choice == 7;
+                changed.waitReason = choice == 7 ? WaitReason.PAUSED : WaitReason.SCHEDULE;
                 changed.holds = TurnHolds.NONE.forUpdate(choice == 8 ? at + 5 : 0);
                 workers.set(slot, changed.build());
             }

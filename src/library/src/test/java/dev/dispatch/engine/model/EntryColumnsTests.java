@@ -7,6 +7,7 @@ import dev.dispatch.engine.model.history.History.Outcome;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.ManualRuns;
 import dev.dispatch.engine.model.value.TurnHolds;
+import dev.dispatch.engine.model.value.WaitReason;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -88,7 +89,7 @@ class EntryColumnsTests {
                 tookMillis,
                 TurnHolds.NONE,
                 ManualRuns.NONE,
-                false,
+                WaitReason.SCHEDULE,
                 0,
                 null,
                 null,

@@ -24,6 +24,7 @@ import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.RejectedWorker;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.StateChange;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResult.Outcome;
 import dev.dispatch.engine.model.value.TurnResults;
@@ -398,7 +399,8 @@ class MailboxTests {
         send("a");
         now += 5_000;
 
-        roster.commands().update(UUID.randomUUID(), "Ada", enlistedAt, -1, new byte[0], false, NEVER, now);
+        roster.commands()
+                .update(UUID.randomUUID(), "Ada", enlistedAt, -1, new byte[0], StateChange.OTHER_TURN, NEVER, now);
 
         assertThat(exchange(1)).hasSize(1);
     }
@@ -457,7 +459,8 @@ class MailboxTests {
                         KeyCheck.NONE,
                         10,
                         ahead);
-        roster.commands().update(UUID.randomUUID(), "Ada", ahead, -1, new byte[0], false, NEVER, ahead);
+        roster.commands()
+                .update(UUID.randomUUID(), "Ada", ahead, -1, new byte[0], StateChange.OTHER_TURN, NEVER, ahead);
 
         assertThat(exchange(1)).isEmpty();
         now += 1_000;
@@ -513,7 +516,7 @@ class MailboxTests {
         now += 2 * HOURS;
         roster.setTime(now, 0);
         send("a");
-        roster.commands().update(UUID.randomUUID(), "Ada", now, -1, new byte[0], false, NEVER, now);
+        roster.commands().update(UUID.randomUUID(), "Ada", now, -1, new byte[0], StateChange.OTHER_TURN, NEVER, now);
         roster.setTime(now + step, 0);
         now -= 2 * HOURS;
 

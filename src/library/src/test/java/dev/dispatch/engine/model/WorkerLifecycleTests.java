@@ -15,7 +15,7 @@ class WorkerLifecycleTests {
             new WorkerLifecycle(new Population(workers, changes, new RosterStatistics(workers)), workers, changes);
 
     @Test
-    void eventThatThePhaseDoesNotAllowChangesNothing() {
+    void eventThatIsNotAllowedChangesNothing() {
         NewWorker ada = new NewWorker("Ada", new byte[0], WorkerEntry.Deadline.planned(1_000, 1));
         workers.add(lifecycle.enlist(ada, 1, 1));
         lifecycle.pause(0, workers.entry(0), 2);
@@ -23,7 +23,7 @@ class WorkerLifecycleTests {
 
         assertThatIllegalStateException()
                 .isThrownBy(() -> lifecycle.runNow(0, workers.entry(0), 3))
-                .withMessageStartingWith("RUN_NOW cannot lead from PAUSED");
+                .withMessageStartingWith("RUN_NOW is not allowed for a worker that is PAUSED");
         assertThat(workers.asStored(0)).isEqualTo(paused);
     }
 }

@@ -6,6 +6,7 @@ import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
+import dev.dispatch.engine.model.value.StateChange;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import java.time.Instant;
@@ -39,7 +40,7 @@ class WorkerMergeTests {
                         NOW,
                         0,
                         new byte[0],
-                        false,
+                        StateChange.OTHER_TURN,
                         Deadline.planned(NOW, 1),
                         NOW); // is outdated
 

@@ -19,6 +19,7 @@ import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.RosterEvents;
+import dev.dispatch.engine.model.value.StateChange;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
@@ -228,7 +229,15 @@ class WorkerRosterTests {
         roster.commands().control(UUID.randomUUID(), Selection.of("Ada"), CommandHandler.Control.RUN, now);
         roster.terminate(UUID.randomUUID(), Selection.of("Bob"), now);
         roster.commands()
-                .update(UUID.randomUUID(), "Cid", 1_000, entry("Cid").revision(), state("x"), false, due(now), now);
+                .update(
+                        UUID.randomUUID(),
+                        "Cid",
+                        1_000,
+                        entry("Cid").revision(),
+                        state("x"),
+                        StateChange.OTHER_TURN,
+                        due(now),
+                        now);
 
         assertThat(roster.overview(now).overdue()).isZero();
         assertThat(RosterOverview.minutes(List.of(roster.overview(now)), now)).containsAll(before);
@@ -311,7 +320,16 @@ class WorkerRosterTests {
         enlist("Ada");
         long enlistedAt = now;
         for (; now <= enlistedAt + 2_100; now += 100) {
-            roster.commands().update(UUID.randomUUID(), "Ada", enlistedAt, -1, state("late"), false, due(now), now);
+            roster.commands()
+                    .update(
+                            UUID.randomUUID(),
+                            "Ada",
+                            enlistedAt,
+                            -1,
+                            state("late"),
+                            StateChange.OTHER_TURN,
+                            due(now),
+                            now);
         }
 
         assertThat(exchange(GOTHAM, 10, List.of()).due()).hasSize(1);
@@ -520,7 +538,7 @@ class WorkerRosterTests {
                                 1_000,
                                 entry("Ada").revision(),
                                 state("updated"),
-                                false,
+                                StateChange.OTHER_TURN,
                                 due(now),
                                 now))
                 .isEqualTo(UpdateResult.BUSY);
@@ -529,11 +547,21 @@ class WorkerRosterTests {
                         .due())
                 .as("the update has a second")
                 .isEmpty();
-        assertThat(tasks.commands().update(command, "Ada", 1_000, before, state("updated"), false, due(now), now))
+        assertThat(tasks.commands()
+                        .update(command, "Ada", 1_000, before, state("updated"), StateChange.OTHER_TURN, due(now), now))
                 .isEqualTo(UpdateResult.OUTDATED);
         long version = entry("Ada").revision();
         for (int repeated = 0; repeated < 2; repeated++) {
-            assertThat(tasks.commands().update(command, "Ada", 1_000, version, state("updated"), false, due(now), now))
+            assertThat(tasks.commands()
+                            .update(
+                                    command,
+                                    "Ada",
+                                    1_000,
+                                    version,
+                                    state("updated"),
+                                    StateChange.OTHER_TURN,
+                                    due(now),
+                                    now))
                     .isEqualTo(UpdateResult.MADE);
         }
         assertThat(stateOf("Ada")).isEqualTo("updated");
@@ -546,8 +574,8 @@ class WorkerRosterTests {
         begin(GOTHAM);
         UUID command = UUID.randomUUID();
         long revision = entry("Ada").revision();
-        Function<UUID, UpdateResult> update =
-                id -> roster.commands().update(id, "Ada", 1_000, revision, state("updated"), false, due(now), now);
+        Function<UUID, UpdateResult> update = id -> roster.commands()
+                .update(id, "Ada", 1_000, revision, state("updated"), StateChange.OTHER_TURN, due(now), now);
         assertThat(update.apply(command)).isEqualTo(UpdateResult.BUSY);
 
         exchange(GOTHAM, 0, List.of());
@@ -562,7 +590,15 @@ class WorkerRosterTests {
         long ofOtherSide =
                 new WorkerEntry(state("other"), due(now), entry("Ada").version()).revision();
         assertThat(roster.commands()
-                        .update(UUID.randomUUID(), "Ada", 1_000, ofOtherSide, state("updated"), false, due(now), now))
+                        .update(
+                                UUID.randomUUID(),
+                                "Ada",
+                                1_000,
+                                ofOtherSide,
+                                state("updated"),
+                                StateChange.OTHER_TURN,
+                                due(now),
+                                now))
                 .isEqualTo(UpdateResult.OUTDATED);
     }
 
@@ -621,7 +657,7 @@ class WorkerRosterTests {
                                 1_000,
                                 entry(name).revision(),
                                 state(state),
-                                false,
+                                StateChange.OTHER_TURN,
                                 due(now),
                                 now))
                 .isEqualTo(UpdateResult.MADE);
@@ -699,7 +735,7 @@ class WorkerRosterTests {
                                 1_000,
                                 entry("Ada").revision(),
                                 state("x"),
-                                false,
+                                StateChange.OTHER_TURN,
                                 due(now),
                                 now))
                 .isEqualTo(UpdateResult.OUTDATED);

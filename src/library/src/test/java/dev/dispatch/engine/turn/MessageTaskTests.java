@@ -36,6 +36,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
@@ -322,6 +323,8 @@ class MessageTaskTests {
             throw new MessageRejectedException("Closed");
         };
         loop.send("a");
+        NewWorker ada = Objects.requireNonNull(loop.kind().initialWorker("Ada", loop.now));
+        loop.roster.commands().enlist(UUID.randomUUID(), NewWorkers.of(List.of(ada)), loop.now); // so the worker stays
         loop.schedule = state -> Schedule.at(Instant.ofEpochMilli(loop.now + 5_000));
         loop.start();
 

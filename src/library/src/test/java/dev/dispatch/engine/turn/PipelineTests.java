@@ -11,6 +11,7 @@ import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.Sender;
 import dev.dispatch.engine.model.value.Exchange;
+import dev.dispatch.engine.model.value.StateChange;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.worker.MessageRejectedException;
@@ -275,7 +276,7 @@ class PipelineTests {
                                 loop.ada().enlistedAt(),
                                 0,
                                 entry.state(),
-                                false,
+                                StateChange.OTHER_TURN,
                                 entry.deadline(0),
                                 loop.now))
                 .isEqualTo(CommandHandler.UpdateResult.BUSY);

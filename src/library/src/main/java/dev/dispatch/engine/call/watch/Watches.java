@@ -1,6 +1,7 @@
 package dev.dispatch.engine.call.watch;
 
 import dev.dispatch.engine.cluster.RosterClient;
+import dev.dispatch.engine.model.PresentFailure;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.turn.observation.CauseChain;
@@ -82,15 +83,8 @@ public final class Watches {
     /** All that counts as a change. It has a hash instead of the state, so that a watch keeps no state in the heap. */
     static List<?> digest(@Nullable WorkerSnapshot worker) {
         return worker != null && worker.state() instanceof WorkerEntry entry
-                ? Arrays.asList(UUID.nameUUIDFromBytes(entry.state()), entry.paused(), lastFailure(entry))
+                ? Arrays.asList(UUID.nameUUIDFromBytes(entry.state()), entry.paused(), PresentFailure.text(worker))
                 : List.of();
-    }
-
-    /** The message of the last failure, as a {@code Status} shows it; null unless the worker is failing. */
-    public static @Nullable String lastFailure(WorkerEntry entry) {
-        return entry.failure() == null || !entry.isFailing()
-                ? null
-                : entry.failure().message();
     }
 
     /** The listener gets what {@code decoder} makes of each new value. It skips a state that cannot be read. */

@@ -15,6 +15,7 @@ import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.RosterCount;
+import dev.dispatch.engine.model.value.StateChange;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import java.util.HashSet;
 import java.util.List;
@@ -108,20 +109,20 @@ public interface WorkerCommand {
             long enlistedAt,
             long revision,
             byte[] state,
-            boolean keepsTurnId,
+            StateChange change,
             Deadline next,
             long now)
             implements RosterCommand<Integer> {
         @Override
         public UpdateWorker at(long ownerTime) {
-            return new UpdateWorker(command, name, enlistedAt, revision, state, keepsTurnId, next, ownerTime);
+            return new UpdateWorker(command, name, enlistedAt, revision, state, change, next, ownerTime);
         }
 
         /** Answers the ordinal of the {@link CommandHandler.UpdateResult}. */
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.commands()
-                    .update(command, name, enlistedAt, revision, state, keepsTurnId, next, now)
+                    .update(command, name, enlistedAt, revision, state, change, next, now)
                     .ordinal();
         }
 

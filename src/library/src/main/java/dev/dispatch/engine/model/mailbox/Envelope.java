@@ -24,6 +24,11 @@ public record Envelope(
          */
         CREATING,
         /**
+         * Has created its worker, and waits for another attempt. That worker is removed if the message never succeeds,
+         * unless something else has changed it.
+         */
+        CREATED,
+        /**
          * Has no worker, and its key is not checked yet. It is dropped if the store has the key, and else becomes a
          * dead letter.
          */
@@ -61,6 +66,16 @@ public record Envelope(
         return attempts == 0 && !failure.isEmpty();
     }
 
+    /** Whether the worker exists only for this message. */
+    public boolean hasCreatedWorker() {
+        return status == Status.CREATING || status == Status.CREATED;
+    }
+
+    /** The status after an attempt that has called the worker. The key is checked by then, so it is no repeat. */
+    private Status afterAttempt() {
+        return hasCreatedWorker() ? Status.CREATED : Status.WAITING;
+    }
+
     public Envelope with(Status other) {
         return new Envelope(message, position, other, dueAt, attempts, failingSince, failure);
     }
@@ -74,7 +89,7 @@ public record Envelope(
         return new Envelope(
                 message,
                 position,
-                Status.WAITING,
+                afterAttempt(),
                 retryAt,
                 Math.max(attempts, attempts + 1),
                 attempts == 0 ? now : failingSince,
@@ -86,10 +101,10 @@ public record Envelope(
         return new Envelope(message, position, status, retryAt, attempts, failingSince, reason);
     }
 
-    /** Moves the next attempt at the wish of the worker. The key is checked by then, so the message is no repeat. */
+    /** Moves the next attempt at the wish of the worker. */
     public Envelope snoozed(long until) {
         return postponed(attempts == 0 ? "The worker has snoozed the message" : failure, until)
-                .with(Status.WAITING);
+                .with(afterAttempt());
     }
 
     public Envelope dead(String reason, long now) {

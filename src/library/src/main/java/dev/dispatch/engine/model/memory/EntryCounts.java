@@ -12,7 +12,6 @@ public final class EntryCounts {
     private int failing;
     private int paused;
     private int gaveUp;
-    private int pausedByCrashes;
     private int withFailure;
     private long contentBytes;
 
@@ -33,7 +32,6 @@ public final class EntryCounts {
             return;
         }
         paused += entry.paused() ? sign : 0;
-        pausedByCrashes += entry.isPausedByCrashes() ? sign : 0;
         if (entry.failure() != null) {
             withFailure += sign;
             contentBytes += (long) sign * entry.failure().message().length();
@@ -52,10 +50,6 @@ public final class EntryCounts {
 
     public int gaveUp() {
         return gaveUp;
-    }
-
-    public int pausedByCrashes() {
-        return pausedByCrashes;
     }
 
     /** The workers that have a last failure, even if they have recovered. */

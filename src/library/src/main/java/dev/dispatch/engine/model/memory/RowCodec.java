@@ -4,6 +4,7 @@ import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.ManualRuns;
 import dev.dispatch.engine.model.value.TurnHolds;
+import dev.dispatch.engine.model.value.WaitReason;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -53,7 +54,7 @@ final class RowCodec {
                 && entry.holds().equals(TurnHolds.NONE)
                 && entry.runs().equals(ManualRuns.NONE)
                 && entry.crashes() == 0
-                && !entry.paused()
+                && entry.waitReason() == WaitReason.SCHEDULE
                 && (entry.history() == null || entry.history().tookMillis() == entry.tookMillis());
     }
 
@@ -111,7 +112,7 @@ final class RowCodec {
                 tookMillis,
                 TurnHolds.NONE,
                 ManualRuns.NONE,
-                /* paused= */ false,
+                WaitReason.SCHEDULE,
                 /* crashes= */ 0,
                 /* failure= */ null,
                 /* attempt= */ null,

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param turns how many it has taken
  * @param nextTurnAt when its next turn is due
  * @param endedAt when it finished or was terminated; 0 while it lives
- * @param cause why it is gone; null while it lives, or if the cause is unknown
+ * @param cause why it is gone; null while it lives, if the cause is unknown, or if a failed message has taken it along
+ * @param messageFailure why its next message is failing; null if it is not. Only a lookup or a query tells that
  */
 public record WorkerSnapshot(
         String name,
@@ -18,9 +19,9 @@ public record WorkerSnapshot(
         long enlistedAt,
         int turns,
         long nextTurnAt,
-
         long endedAt,
-        @Nullable Cause cause) {
+        @Nullable Cause cause,
+        @Nullable String messageFailure) {
     /** The deadline of something that is never due. */
     public static final long NEVER = Long.MAX_VALUE;
 
@@ -31,11 +32,26 @@ public record WorkerSnapshot(
         TERMINATED
     }
 
+    public WorkerSnapshot(
+            String name,
+            Record state,
+            long enlistedAt,
+            int turns,
+            long nextTurnAt,
+            long endedAt,
+            @Nullable Cause cause) {
+        this(name, state, enlistedAt, turns, nextTurnAt, endedAt, cause, null);
+    }
+
+    public WorkerSnapshot withMessageFailure(String failure) {
+        return new WorkerSnapshot(name, state, enlistedAt, turns, nextTurnAt, endedAt, cause, failure);
+    }
+
     public boolean isAlive() {
         return endedAt == 0;
     }
 
-    public WorkerSnapshot ended(Cause why, long at) {
+    public WorkerSnapshot ended(@Nullable Cause why, long at) {
         return new WorkerSnapshot(name, state, enlistedAt, turns, nextTurnAt, at, why);
     }
 }

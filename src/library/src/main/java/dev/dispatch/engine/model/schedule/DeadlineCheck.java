@@ -4,6 +4,7 @@ import static dev.dispatch.engine.model.schedule.WallClock.TOLERANCE_MILLIS;
 
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.WaitReason;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import java.util.Objects;
@@ -75,7 +76,7 @@ public final class DeadlineCheck {
         boolean isPulledIn = dueAt < reached - TOLERANCE_MILLIS
                 && reached <= former
                 && former != WorkerSnapshot.NEVER
-                && !entry.hasUsedUpAttempts(); // a GiveUpHandler keeps the deadline of the last attempt
+                && entry.waitReason() != WaitReason.HANDLER; // it keeps the deadline of the last attempt
         if (!isPulledIn || now < reached) {
             return null;
         }

@@ -41,6 +41,15 @@ public final class Cutoff {
         return setAt < worker.nextTurnAt() - 1;
     }
 
+    /**
+     * Whether the next turn also waits for the retries of a failing message. Only the turn of {@code Schedule.at} does,
+     * because a worker that polls may be about to remove the cause of the failure. Messages may fail for that reason
+     * with {@code Schedule.at} too. So once a message has used up its attempts, the turn waits for no further retries.
+     */
+    public static boolean awaitsFailures(WorkerSnapshot worker) {
+        return WorkerEntry.of(worker).waitReason() == WaitReason.SCHEDULE && isAtItsTime(worker);
+    }
+
     /** Whether the next turn is that of {@code Schedule.at}, and not one that a turn or a caller has asked for. */
     public static boolean isAtItsTime(WorkerSnapshot worker) {
         WorkerEntry entry = WorkerEntry.of(worker);

@@ -14,7 +14,7 @@ public final class EntryBuilder {
     public int tookMillis;
     public TurnHolds holds;
     public ManualRuns runs;
-    public boolean paused;
+    public WaitReason waitReason;
     public int crashes;
 
     public @Nullable Failure failure;
@@ -34,7 +34,7 @@ public final class EntryBuilder {
         tookMillis = entry.tookMillis();
         holds = entry.holds();
         runs = entry.runs();
-        paused = entry.paused();
+        waitReason = entry.waitReason();
         crashes = entry.crashes();
         failure = entry.failure();
         attempt = entry.attempt();
@@ -58,7 +58,7 @@ public final class EntryBuilder {
                 tookMillis,
                 holds,
                 runs,
-                paused,
+                waitReason,
                 crashes,
                 failure,
                 attempt,

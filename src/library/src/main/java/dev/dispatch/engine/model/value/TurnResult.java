@@ -39,7 +39,7 @@ public record TurnResult(
 
     public boolean isFailure() {
         return switch (outcome) {
-            case FAILED, OUT_OF_MEMORY, GAVE_UP, SKIPPED -> true;
+            case FAILED, RETRY_AFTER, USED_UP, OUT_OF_MEMORY, GAVE_UP, SKIPPED -> true;
             case COMPLETED, FINISHED, DUPLICATE, POSTPONED, SNOOZED -> false;
         };
     }
@@ -82,7 +82,7 @@ public record TurnResult(
             case FINISHED -> History.Outcome.FINISHED;
             case DUPLICATE -> History.Outcome.DUPLICATE;
             case SKIPPED -> History.Outcome.SKIPPED;
-            case FAILED, OUT_OF_MEMORY, GAVE_UP, POSTPONED, SNOOZED -> History.Outcome.FAILED;
+            case FAILED, RETRY_AFTER, USED_UP, OUT_OF_MEMORY, GAVE_UP, POSTPONED, SNOOZED -> History.Outcome.FAILED;
         };
         String text = !isFailure() ? type : type == null ? failure : type + ": " + failure;
         return History.of(attempt.since(), tookMillis, ended, attempt.instance(), text, trace)
@@ -95,6 +95,10 @@ public record TurnResult(
         /** The worker ends. */
         FINISHED,
         FAILED,
+        /** A scheduled turn has failed, and has chosen the time of its retry. */
+        RETRY_AFTER,
+        /** A scheduled turn has failed for the last time, and the {@code GiveUpHandler} runs next. */
+        USED_UP,
         /** Counts as a crash, because the next attempt may end the process. */
         OUT_OF_MEMORY,
         /** Has failed for the last time. A turn pauses its worker, and a message becomes a dead letter. */

@@ -51,7 +51,7 @@ public record WorkerEntry(
         int tookMillis,
         TurnHolds holds,
         ManualRuns runs,
-        boolean paused,
+        WaitReason waitReason,
         int crashes,
         @Nullable Failure failure,
         @Nullable Attempt attempt,
@@ -72,7 +72,7 @@ public record WorkerEntry(
     public static final Comparator<WorkerEntry> MERGE_ORDER = Comparator.comparingLong(WorkerEntry::version)
             .thenComparingLong(entry -> entry.attempt == null ? 0 : entry.attempt.token())
             .thenComparing(WorkerEntry::state, Arrays::compare)
-            .thenComparing(WorkerEntry::paused)
+            .thenComparing(WorkerEntry::waitReason)
             .thenComparingLong(WorkerEntry::heldUntil)
             .thenComparing(WorkerEntry::holds, WorkerEntry::compareAsText)
             .thenComparing(WorkerEntry::runs, WorkerEntry::compareAsText)
@@ -88,7 +88,7 @@ public record WorkerEntry(
     /**
      * The failed attempts of a turn.
      *
-     * @param attempts how many have failed in a row; 0 after a successful turn or an update
+     * @param attempts how many have failed in a row; 0 after a successful turn, and when the backoff is reset
      * @param dueAt the original deadline of the turn, which retries do not change
      * @param since when the first attempt failed
      * @param at when the last attempt failed
@@ -96,13 +96,8 @@ public record WorkerEntry(
      * @param cause see {@link FailureGroup}; if 0 is given, the cause is derived from the message
      */
     public record Failure(int attempts, long dueAt, long since, long at, String message, long cause) {
-        /**
-         * Begins the message of a turn that has used up its attempts. It is stored, and tells such a pause from others.
-         */
-        public static final String GAVE_UP = "Gave up after ";
-
-        /** Begins the message of a turn that has crashed too many instances. It is stored, like {@link #GAVE_UP}. */
-        public static final String CRASHED = "Paused, as an instance ended or ran out of memory during this turn, ";
+        private static final String GAVE_UP = "Gave up after ";
+        private static final String CRASHED = "Paused, as an instance ended or ran out of memory during this turn, ";
 
         public Failure {
             cause = cause != 0 ? cause : FailureGroup.cause(0, message, "");
@@ -118,6 +113,14 @@ public record WorkerEntry(
             return CRASHED + crashes + " times in a row";
         }
 
+        /**
+         * Whether a message comes from {@link #gaveUpAfter} or {@link #crashed}. This is only for the places that have
+         * no {@link WaitReason}: a {@code Status}, a line of the history, and a row of an earlier version.
+         */
+        public static boolean saysGaveUp(String message) {
+            return message.startsWith(GAVE_UP) || message.startsWith(CRASHED);
+        }
+
         /** Counts the running attempt of a worker as one more failure of its turn. */
         public static Failure ofRunningAttempt(WorkerEntry entry, String message, long cause, long now) {
             Failure last = entry.failure();
@@ -127,6 +130,13 @@ public record WorkerEntry(
             }
             int attempts = (int) Math.min(Integer.MAX_VALUE, last.attempts + 1L);
             return new Failure(attempts, dueAt, last.since, now, message, cause);
+        }
+
+        /** The same failures, for a turn that has got another deadline. */
+        public static @Nullable Failure moved(@Nullable Failure last, long dueAt) {
+            return last == null
+                    ? null
+                    : new Failure(last.attempts, dueAt, last.since, last.at, last.message, last.cause);
         }
 
         /** Resets the count of attempts, and so the backoff. The rest stays visible as the worker's last failure. */
@@ -210,7 +220,7 @@ public record WorkerEntry(
                 0,
                 TurnHolds.NONE,
                 ManualRuns.NONE,
-                false,
+                WaitReason.SCHEDULE,
                 0,
                 null,
                 null,
@@ -253,7 +263,8 @@ public record WorkerEntry(
     /** A hash of this entry for the {@link Mark}, which is the same in all processes. */
     public long fingerprint() {
         return Mark.mix(
-                Mark.mix(Mark.mix(version, checksumWith(state)), lastDueAt), 2L * failedAttempts() + (paused ? 1 : 0));
+                Mark.mix(Mark.mix(version, checksumWith(state)), lastDueAt),
+                2L * failedAttempts() + (paused() ? 1 : 0));
     }
 
     /** How many attempts of the present turn have failed. */
@@ -270,18 +281,12 @@ public record WorkerEntry(
         return failedAttempts() > 0;
     }
 
-    /** Whether the worker is paused because its turn has used up its attempts. */
+    public boolean paused() {
+        return waitReason.isPaused();
+    }
+
     public boolean hasGivenUp() {
-        return paused && hasUsedUpAttempts();
-    }
-
-    public boolean isPausedByCrashes() {
-        return paused && crashes > CRASHES_OF_A_SUSPECT;
-    }
-
-    /** Whether the present turn has no attempts left. Unless the worker is paused, its handler runs next. */
-    public boolean hasUsedUpAttempts() {
-        return failure != null && isFailing() && failure.message().startsWith(Failure.GAVE_UP);
+        return waitReason == WaitReason.GAVE_UP;
     }
 
     /** Whether the running attempt handles a message. */
@@ -338,7 +343,7 @@ public record WorkerEntry(
                 tookMillis,
                 holds,
                 runs,
-                paused,
+                waitReason,
                 crashes,
                 failure,
                 new Attempt(last.token, turnKey, last.process, last.instance, last.dueAt, since, trace, next, false),

@@ -93,8 +93,9 @@ public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, 
             return Result.WAITING;
         }
         Result success = outbox.hasApplied(row.receipt()) ? Result.REPEATED : Result.APPLIED;
-        boolean waitsForTurn =
-                row.is(Operation.ENLIST) && !row.isTerminated() && outbox.mayRepeatEndBefore(row.receipt(), now);
+        boolean waitsForTurn = row.is(Operation.ENLIST)
+                && !row.isTerminated()
+                && (roster.mail().isProvisional(row.receipt().name()) || outbox.mayRepeatEndBefore(row.receipt(), now));
         boolean holdsWhileWaiting = !row.is(Operation.SEND) && !change.waitsForRoom() && !waitsForTurn;
         boolean isApplied = outbox.apply(
                 row.receipt(),

@@ -2,6 +2,8 @@ package dev.dispatch.engine.store.tables;
 
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.value.ManualRuns;
+import dev.dispatch.engine.model.value.WaitReason;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Attempt;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -11,19 +13,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The text in the column {@code attempts}. It has up to three optional lines, for manual runs, crashes and the running
- * attempt, and then the history. They share this column so that an upgrade need not alter the table; see
+ * The text in the column {@code attempts}. It has up to four optional lines, for manual runs, crashes, the running
+ * attempt and the wait, and then the history. They share this column so that an upgrade need not alter the table; see
  * {@link WorkerColumn} on H2.
  */
 record AttemptsColumn(
         ManualRuns runs,
         int crashes,
         @Nullable Attempt running,
+        WaitReason waitReason,
         @Nullable History history) {
     private static final Pattern HEAD = Pattern.compile(
             "(RUN\t(?<addsTurn>true|false)\t(?<retries>\\d{1,9})(?<isDue>\tDUE)?(\tSNOOZED\t(?<snoozed>-?\\d{1,18}))?\n)?"
                     + "(CRASHES\t(?<crashes>\\d{1,9})\n)?"
-                    + "(RUNNING\t(?<instance>.*)\t(?<dueAt>-?\\d+)\t(?<since>-?\\d+)\t(?<isReceiving>true|false)\n)?");
+                    + "(RUNNING\t(?<instance>.*)\t(?<dueAt>-?\\d+)\t(?<since>-?\\d+)\t(?<isReceiving>true|false)\n)?"
+                    + "(WAITS\t(?<wait>DELAY|DUE|HANDLER|PAUSED|PAUSED_IN_DELAY|GAVE_UP)\n)?");
 
     private static final AttemptsColumn EMPTY = parse("");
 
@@ -50,7 +54,26 @@ record AttemptsColumn(
                         Long.parseLong(head.group("since")),
                         Boolean.parseBoolean(head.group("isReceiving")));
         int crashes = Integer.parseInt(Objects.toString(head.group("crashes"), "0"));
-        return new AttemptsColumn(runs, crashes, running, History.read(lines.substring(head.end())));
+        WaitReason wait = WaitReason.valueOf(Objects.toString(head.group("wait"), "SCHEDULE"));
+        return new AttemptsColumn(runs, crashes, running, wait, History.read(lines.substring(head.end())));
+    }
+
+    /** The wait of the worker. A row of an earlier version lacks that line, but its other columns tell the wait. */
+    WaitReason waitReason(boolean isPaused, WorkerEntry.@Nullable Failure failure) {
+        boolean isFailing = failure != null && failure.attempts() > 0;
+        if (waitReason != WaitReason.SCHEDULE && waitReason.isPaused() == isPaused) {
+            return waitReason;
+        }
+        if (failure != null && isFailing && WorkerEntry.Failure.saysGaveUp(failure.message())) {
+            // A worker that was resumed after its crashes still has their message, and gets no handler
+            boolean hasCrashed =
+                    failure.message().equals(WorkerEntry.Failure.crashed(WorkerEntry.CRASHES_OF_A_SUSPECT + 1));
+            return isPaused ? WaitReason.GAVE_UP : hasCrashed ? WaitReason.SCHEDULE : WaitReason.HANDLER;
+        }
+        if (runs.isSnoozed() && !isFailing) {
+            return isPaused ? WaitReason.PAUSED_IN_DELAY : WaitReason.DELAY;
+        }
+        return isPaused ? WaitReason.PAUSED : WaitReason.SCHEDULE;
     }
 
     @Nullable
@@ -71,7 +94,8 @@ record AttemptsColumn(
                                 running.instance(),
                                 running.dueAt(),
                                 running.since(),
-                                running.message() != null));
+                                running.message() != null))
+                + (waitReason == WaitReason.SCHEDULE ? "" : line("WAITS", waitReason));
         String lines = History.write(history);
         return head.isEmpty() ? lines : head + Objects.toString(lines, "");
     }

@@ -77,6 +77,7 @@ enum WorkerColumn {
                     row.entry.runs(),
                     row.entry.crashes(),
                     row.worker.isAlive() ? row.entry.attempt() : null,
+                    row.entry.waitReason(),
                     row.entry.history())
             .write()),
 
@@ -152,6 +153,7 @@ enum WorkerColumn {
 
     private static WorkerSnapshot read(ResultSet row, String state) throws SQLException {
         AttemptsColumn attempts = AttemptsColumn.read(ATTEMPTS.getString(row));
+        WorkerEntry.Failure failure = readFailure(row);
         WorkerEntry entry = new WorkerEntry(
                 state(state, EXACT_STATE.getString(row)),
                 VERSION.getLong(row),
@@ -159,9 +161,9 @@ enum WorkerColumn {
                 TOOK_MILLIS.getInt(row),
                 TurnHolds.NONE,
                 attempts.runs(),
-                PAUSED.getFlag(row),
+                attempts.waitReason(PAUSED.getFlag(row), failure),
                 attempts.crashes(),
-                readFailure(row),
+                failure,
                 attempts.running(),
                 SCHEDULE.getLong(row),
                 PLANNED_AT.getLongOr(row, WorkerSnapshot.NEVER),

@@ -157,7 +157,7 @@ public final class KindMetrics {
         String tag = switch (outcome) {
             case COMPLETED, FINISHED -> "completed";
             case DUPLICATE -> "duplicate";
-            case FAILED, OUT_OF_MEMORY -> "failed";
+            case FAILED, RETRY_AFTER, USED_UP, OUT_OF_MEMORY -> "failed";
             case GAVE_UP, SKIPPED -> "gave_up";
             case POSTPONED -> "postponed";
             case SNOOZED -> "snoozed";

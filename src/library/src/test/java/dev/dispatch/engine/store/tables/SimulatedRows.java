@@ -144,6 +144,7 @@ public final class SimulatedRows {
     /** The table stores no holds, and only a part of the running attempt. */
     public static WorkerEntry stored(WorkerEntry entry) {
         WorkerEntry.Attempt running = entry.attempt();
+        AttemptsColumn column = new AttemptsColumn(entry.runs(), entry.crashes(), null, entry.waitReason(), null);
         return new WorkerEntry(
                 entry.state(),
                 entry.version(),
@@ -151,7 +152,7 @@ public final class SimulatedRows {
                 entry.tookMillis(),
                 TurnHolds.NONE,
                 entry.runs(),
-                entry.paused(),
+                AttemptsColumn.read(column.write()).waitReason(entry.paused(), entry.failure()),
                 entry.crashes(),
                 entry.failure(),
                 running == null

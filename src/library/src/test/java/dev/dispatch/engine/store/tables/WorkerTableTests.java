@@ -15,6 +15,7 @@ import dev.dispatch.engine.model.roster.WorkerSnapshot.Cause;
 import dev.dispatch.engine.model.value.ManualRuns;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.TurnHolds;
+import dev.dispatch.engine.model.value.WaitReason;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.sql.pool.ApplicationDatabase;
 import dev.dispatch.fixtures.TestDatabase;
@@ -108,7 +109,7 @@ class WorkerTableTests {
                 35,
                 TurnHolds.NONE,
                 ManualRuns.NONE,
-                failure != null,
+                failure != null ? WaitReason.PAUSED : WaitReason.SCHEDULE,
                 0,
                 failure,
                 null,
@@ -274,7 +275,7 @@ class WorkerTableTests {
                 35,
                 TurnHolds.NONE,
                 ManualRuns.NONE,
-                false,
+                WaitReason.SCHEDULE,
                 0,
                 null,
                 null,
@@ -510,7 +511,7 @@ class WorkerTableTests {
                 3,
                 TurnHolds.NONE,
                 new ManualRuns(true, true, false, 2, 1_500),
-                false,
+                WaitReason.SCHEDULE,
                 0,
                 failure,
                 null,

@@ -12,6 +12,7 @@ import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.schedule.WallClock;
 import dev.dispatch.engine.model.value.ManualRuns;
 import dev.dispatch.engine.model.value.TurnHolds;
+import dev.dispatch.engine.model.value.WaitReason;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.testkit.ManualRoster;
@@ -302,7 +303,7 @@ class ScheduleReviewTests {
                 0,
                 TurnHolds.NONE,
                 ManualRuns.NONE,
-                false,
+                WaitReason.SCHEDULE,
                 0,
                 null,
                 null,

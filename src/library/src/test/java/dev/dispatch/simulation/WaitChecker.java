@@ -1,0 +1,87 @@
+package dev.dispatch.simulation;
+
+import static dev.dispatch.simulation.SimulatedWorkers.describe;
+
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.ScheduleType;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.simulation.SimulatedWorkers.Origin;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Checks what one command of an owner does to the waits of its workers. It is created before the command runs. */
+final class WaitChecker {
+    private final WorkerSimulation world;
+    private final List<WorkerSnapshot> before;
+    private final Set<String> provisional;
+
+    WaitChecker(WorkerSimulation world, @Nullable WorkerRoster roster, List<WorkerSnapshot> before) {
+        this.world = world;
+        this.before = before;
+        this.provisional = before.stream()
+                .map(WorkerSnapshot::name)
+                .filter(name -> roster != null && roster.mail().isProvisional(name))
+                .collect(Collectors.toSet());
+    }
+
+    void check(@Nullable WorkerRoster roster) {
+        if (roster == null) {
+            return;
+        }
+        for (WorkerSnapshot old : before) {
+            WorkerSnapshot worker = roster.find(old.name());
+            if (worker != null && worker.enlistedAt() == old.enlistedAt()) {
+                Supplier<String> both = () -> describe(old) + " became " + describe(worker);
+                Collection<Envelope> mailbox = roster.mailOperations().mailbox(old.name());
+                boolean isChanged = SimulatedWorkers.stamp(worker) != SimulatedWorkers.stamp(old);
+                world.require(Invariant.UPDATE_KEEPS_THE_WAIT, !isChanged || keepsWait(old, worker), both);
+                world.require(
+                        Invariant.FAILED_MESSAGE_LEAVES_NO_WORKER,
+                        !provisional.contains(old.name()) || isChanged || !mailbox.isEmpty(),
+                        both);
+                world.require(
+                        Invariant.DEADLINE_AWAITS_FAILING_MESSAGE,
+                        !beginsTurnAtItsTime(old, worker) || !overtakes(roster, worker, mailbox),
+                        both);
+            }
+        }
+    }
+
+    /** No update of a simulation changes a schedule. */
+    private boolean keepsWait(WorkerSnapshot old, WorkerSnapshot worker) {
+        Origin state = world.workers.origin(worker);
+        if (state.token() != null || !world.workers.origin(old).equals(state.parent())) {
+            return true; // a turn or a put
+        }
+        WorkerEntry entry = WorkerEntry.of(old);
+        boolean isSnoozed = entry.runs().isSnoozed() && !entry.runs().isDue() && !entry.isFailing();
+        return WorkerEntry.of(worker).hasGivenUp() == entry.hasGivenUp()
+                && (!isSnoozed || worker.nextTurnAt() == old.nextTurnAt() || world.clocks.haveStepped());
+    }
+
+    private static boolean beginsTurnAtItsTime(WorkerSnapshot old, WorkerSnapshot worker) {
+        WorkerEntry entry = WorkerEntry.of(worker);
+        return entry.attempt() != null
+                && !entry.attempt().equals(WorkerEntry.of(old).attempt())
+                && !entry.isReceiving()
+                && !entry.isFailing()
+                && ScheduleType.AT.isTypeOf(entry.schedule())
+                && entry.plannedAt() == worker.nextTurnAt()
+                && worker.enlistedAt() < worker.nextTurnAt() - 1;
+    }
+
+    /** Whether a turn passes a punctual message that is failing, although no message has used up its attempts. */
+    private static boolean overtakes(WorkerRoster roster, WorkerSnapshot worker, Collection<Envelope> mailbox) {
+        return mailbox.stream()
+                        .anyMatch(each -> each.attempts() > 0 && each.message().sentAt() <= worker.nextTurnAt())
+                && roster.mailOperations()
+                        .deadLetters()
+                        .noneMatch(each -> each.name().equals(worker.name()) && each.attempts() > 1);
+    }
+}
