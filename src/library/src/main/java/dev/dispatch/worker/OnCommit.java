@@ -21,7 +21,7 @@ package dev.dispatch.worker;
  * {@code DataAccessException}, as any statement of the transaction does.
  *
  * <p>A method also throws if the heaps have no room for the state or message. If the store rejects a worker after the
- * commit, the worker lives only in memory.
+ * commit, its changes wait in the outbox until the store accepts the worker.
  *
  * <p>If a flood of commits overloads the processors, a thread may pause for up to 100 ms after its commit. It does so
  * only beyond 20 commits in 100 ms, and only while half of a HikariCP pool is free.

@@ -29,6 +29,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +90,12 @@ public final class SaveLog {
             String rejection) {}
 
     /**
+     * A checkpoint lacks the mail and the receipts of this worker, because the store rejected the worker at that time.
+     * So its rows stay in the outbox, and are applied again after a restart.
+     */
+    public record Omission(long checkpoint, String name) {}
+
+    /**
      * A summary for the loop that saves.
      *
      * @param end the number of the present mark
@@ -127,7 +134,7 @@ public final class SaveLog {
             List<OutboxReceipt> receipts,
             long[] receiptNumbers,
             List<UnsavedMail.Change> mail,
-            List<UnsavedMail.Omission> omissions) {}
+            List<Omission> omissions) {}
 
     /** {@code number} is that of the mark after the caller's command, and {@code names} selects its workers. */
     private record Caller(UUID process, long ticket, long number, Supplier<Predicate<String>> names) {}
@@ -152,6 +159,9 @@ public final class SaveLog {
 
     /** The workers that are set aside because the store refuses their rows. The oldest rejection comes first. */
     private final Map<String, Change> rejected = new LinkedHashMap<>();
+
+    /** What the {@link #checkpoints} leave out. */
+    private final List<Omission> omissions = new ArrayList<>();
 
     private final UnsavedMail mail = new UnsavedMail();
 
@@ -188,7 +198,8 @@ public final class SaveLog {
         fullFrom = copy.fullFrom();
         copy.unsaved().forEach(change -> queued.put(change.name(), change));
         copy.rejected().forEach(change -> rejected.put(change.name(), change));
-        mail.restore(copy.mail(), copy.omissions());
+        omissions.addAll(copy.omissions());
+        mail.restore(copy.mail());
         for (int i = 0; i < copy.receiptNumbers().length; i++) {
             receipts.put(copy.receipts().get(i), copy.receiptNumbers()[i]);
         }
@@ -270,7 +281,7 @@ public final class SaveLog {
         }
         recordCheckpoint();
         List<String> skipped = isFull() ? List.copyOf(rejected.keySet()) : List.of();
-        Set<String> omitted = mail.omittedFrom(mark.number());
+        Set<String> omitted = omittedFrom(mark);
         List<Envelope> messages = isFull()
                 ? mailboxes
                         .all()
@@ -306,7 +317,7 @@ public final class SaveLog {
             advance(1); // so that two checkpoints never have the same mark
             checkpoints.add(mark);
             if (!rejected.isEmpty()) {
-                mail.omit(mark.number(), rejected::containsKey);
+                omitRejected();
             }
         }
     }
@@ -363,11 +374,12 @@ public final class SaveLog {
     private void markSaved(Mark saved, Mailboxes mailboxes) {
         stored = saved;
         checkpoints.removeIf(checkpoint -> checkpoint.number() <= saved.number());
-        Set<String> omitted = mail.omittedFrom(saved.number());
+        Set<String> omitted = omittedFrom(saved);
+        omissions.removeIf(omission -> omission.checkpoint() <= saved.number());
         receipts.entrySet()
                 .removeIf(receipt -> receipt.getValue() <= saved.number()
                         && !omitted.contains(receipt.getKey().name()));
-        mail.removeSaved(saved.number(), mailboxes);
+        mail.removeSaved(saved.number(), omitted, mailboxes);
         callers.removeIf(caller -> caller.number() < saved.number());
         queued.values().removeIf(change -> change.number() <= saved.number());
         if (queued.isEmpty()) {
@@ -521,6 +533,23 @@ public final class SaveLog {
         }
     }
 
+    /** Notes which rejected workers have mail or receipts, which the checkpoint of the present mark must leave out. */
+    private void omitRejected() {
+        Stream<String> withMail =
+                mail.changes().stream().map(change -> change.item().name());
+        Stream.concat(withMail, receipts.keySet().stream().map(OutboxReceipt::name))
+                .filter(rejected::containsKey)
+                .distinct()
+                .forEach(name -> omissions.add(new Omission(mark.number(), name)));
+    }
+
+    private Set<String> omittedFrom(Mark checkpoint) {
+        return omissions.stream()
+                .filter(omission -> omission.checkpoint() == checkpoint.number())
+                .map(Omission::name)
+                .collect(Collectors.toSet());
+    }
+
     /** Queues the workers again that have been rejected for longest, because somebody may have repaired the store. */
     void retryRejected(EntryColumns workers) {
         for (Change change : rejected.values().stream().limit(MAX_RETRIED).toList()) {
@@ -560,6 +589,6 @@ public final class SaveLog {
                 List.copyOf(receipts.keySet()),
                 receipts.values().stream().mapToLong(Long::longValue).toArray(),
                 List.copyOf(mail.changes()),
-                mail.omissions());
+                List.copyOf(omissions));
     }
 }

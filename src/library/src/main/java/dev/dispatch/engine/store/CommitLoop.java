@@ -531,9 +531,8 @@ public final class CommitLoop implements Committer {
                 return false;
             }
             // The database rejects the rows of some workers. They must not block all others, so try again without them
-            rejected.rows()
-                    .forEach(
-                            (id, rows) -> rejections.logOnce(id, Objects.requireNonNull(checkpoints.remove(id)), rows));
+            rejected.rows().forEach(rejections::logOnce);
+            checkpoints.keySet().removeAll(rejected.rows().keySet());
             checkpoints.putAll(takeCheckpoints(rejected.rows().keySet(), rejected.rows()));
         }
         return true;

@@ -1,17 +1,13 @@
 package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.RejectedWorker;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.tables.FencedTable;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,23 +35,16 @@ final class RejectedWorkers {
         this.table = table;
     }
 
-    /** Logs the rejected rows of a checkpoint, unless the log has named their workers before. */
-    void logOnce(RosterId id, RosterCheckpoint checkpoint, List<RejectedWorker> rows) {
-        Map<String, WorkerSnapshot> workers =
-                checkpoint.workers().stream().collect(Collectors.toMap(WorkerSnapshot::name, worker -> worker));
+    /** Logs the rejected workers of a roster, unless the log has named them before. */
+    void logOnce(RosterId id, List<RejectedWorker> rows) {
         for (RejectedWorker row : rows) {
             if (logged.size() < MAX_LOGGED && logged.add(new WorkerId(id, row.name()))) {
-                WorkerSnapshot worker = workers.get(row.name());
-                if (worker != null) {
-                    logRejection(table, new FencedTable.Row(id, worker), row.reason());
-                } else {
-                    log.warn(
-                            "{} rejects a change for {} of {}, which is lost when all instances stop: {}",
-                            table.database().place,
-                            row.name(),
-                            id.kind(),
-                            row.reason());
-                }
+                log.warn(
+                        "{} rejects {} of {}; retrying. Only its changes in the outbox outlast a stop of all instances: {}",
+                        table.database().place,
+                        row.name(),
+                        id.kind(),
+                        row.reason());
             }
         }
     }
@@ -76,11 +65,5 @@ final class RejectedWorkers {
         retriedAt = nanoTime;
         pause = Math.min(2 * pause, MAX_PAUSE_NANOS);
         return true;
-    }
-
-    private static void logRejection(FencedTable table, FencedTable.Row row, String reason) {
-        String who = row.worker().name() + " of " + row.roster().kind();
-        String loss = row.worker().isAlive() ? "is lost" : "may live again";
-        log.warn("{} rejects {}, which {} when all instances stop: {}", table.database().place, who, loss, reason);
     }
 }

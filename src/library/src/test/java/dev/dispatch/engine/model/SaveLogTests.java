@@ -3,6 +3,7 @@ package dev.dispatch.engine.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.SaveLog.Comparison;
+import dev.dispatch.engine.model.roster.OutboxReceipt;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Acknowledgment;
 import dev.dispatch.engine.model.value.Mark;
@@ -136,6 +137,24 @@ class SaveLogTests {
         assertThat(checkpoint(backup).workers())
                 .extracting(WorkerSnapshot::name)
                 .containsExactly("Ada");
+    }
+
+    @Test
+    void rowOfARejectedWorkerStaysInTheOutboxUntilANewOwnerSavesTheWorker() {
+        save();
+        OutboxReceipt ada = new OutboxReceipt("Ada", 1, 1);
+        OutboxReceipt bob = new OutboxReceipt("Bob", 2, 1);
+        enlist(owner, "Ada", "Bob");
+        for (OutboxReceipt row : List.of(ada, bob)) {
+            owner.outbox().apply(row, owner.saveLog().storedMark(), () -> true, false, false, 1);
+        }
+        owner.saveLog().reject(List.of(new RejectedWorker("Ada", "too long")));
+
+        assertThat(save().receipts()).containsExactly(bob);
+
+        WorkerRoster backup = backup();
+        backup.retryRejected();
+        assertThat(checkpoint(backup).receipts()).containsExactly(ada);
     }
 
     @Test

@@ -107,7 +107,7 @@ class StoreGuardTests {
         await().until(() -> gauge("dispatch.store.safe") == 0 && gauge("dispatch.store.unsaved") == 2);
 
         assertThat(output)
-                .containsOnlyOnce(file + " rejects Bob of items, which is lost when all instances stop")
+                .containsOnlyOnce(file + " rejects Bob of items; retrying")
                 .contains("not Bob");
 
         sql().execute("DROP TRIGGER picky");

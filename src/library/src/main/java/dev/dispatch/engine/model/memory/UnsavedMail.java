@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,23 +33,7 @@ public final class UnsavedMail {
      */
     public record Change(MailChange item, long number, long arrival, boolean isAwaited) {}
 
-    /** A checkpoint lacks the mail of this worker, because the store rejected the worker at that time. */
-    public record Omission(long checkpoint, String name) {}
-
-    /**
-     * Notes that messages of a worker have come and gone between two saves, so the store needs no rows for them. But if
-     * the store rejects the worker, their rows must stay in the outbox.
-     */
-    public record UnstoredMessages(String name) implements MailChange {
-
-        @Override
-        public Object identity() {
-            return name;
-        }
-    }
-
     private Map<Object, Change> changes = new LinkedHashMap<>();
-    private final List<Omission> omissions = new ArrayList<>();
 
     /** The workers with unsaved follow-ups. */
     private final Set<String> senders = new HashSet<>();
@@ -70,7 +53,6 @@ public final class UnsavedMail {
             count(item);
         } else if (item instanceof RemovedMessage && before.arrival() > lastCheckpoint) {
             changes.remove(item.identity()); // no save has seen this message
-            add(new UnstoredMessages(item.name()), number, lastCheckpoint);
         } else {
             changes.put(item.identity(), new Change(item, number, before.arrival(), before.isAwaited()));
         }
@@ -100,24 +82,6 @@ public final class UnsavedMail {
         changes.values().removeIf(change -> isDropped.test(change.item()));
     }
 
-    /** Notes which workers have mail that a checkpoint leaves out. */
-    public void omit(long checkpoint, Predicate<String> isRejected) {
-        changes.values().stream()
-                .map(change -> change.item().name())
-                .filter(isRejected)
-                .distinct()
-                .forEach(name -> omissions.add(new Omission(checkpoint, name)));
-    }
-
-    public Set<String> omittedFrom(long checkpoint) {
-        return omissions.isEmpty()
-                ? Set.of()
-                : omissions.stream()
-                        .filter(omission -> omission.checkpoint() == checkpoint)
-                        .map(Omission::name)
-                        .collect(Collectors.toSet());
-    }
-
     /** The changes of one type, in their order. */
     public <T extends MailChange> List<T> select(Class<T> type, Set<String> omitted) {
         if (changes.isEmpty()) {
@@ -134,9 +98,7 @@ public final class UnsavedMail {
     }
 
     /** Removes the changes that this checkpoint has had. The bodies of its dead letters leave the heap. */
-    public void removeSaved(long checkpoint, Mailboxes mailboxes) {
-        Set<String> omitted = omittedFrom(checkpoint);
-        omissions.removeIf(omission -> omission.checkpoint() <= checkpoint);
+    public void removeSaved(long checkpoint, Set<String> omitted, Mailboxes mailboxes) {
         Collection<Change> all = changes.values();
         changes = new LinkedHashMap<>(); // a map keeps its capacity
         senders.clear();
@@ -155,13 +117,8 @@ public final class UnsavedMail {
         return changes.values();
     }
 
-    public List<Omission> omissions() {
-        return List.copyOf(omissions);
-    }
-
-    public void restore(List<Change> unsaved, List<Omission> omitted) {
+    public void restore(List<Change> unsaved) {
         unsaved.forEach(change -> changes.put(change.item().identity(), change));
         unsaved.forEach(change -> count(change.item()));
-        omissions.addAll(omitted);
     }
 }
