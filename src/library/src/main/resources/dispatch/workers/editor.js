@@ -16,9 +16,10 @@ export function stateEditor(kindName, name, refresh) {
   function show(latest) {
     worker = latest;
     const lives = worker && !worker.ended;
-    write($("#state-title"), !lives ? "Last state" : origin ? "Current state" : "State");
+    const loss = worker?.ended?.stateLoss;
+    write($("#state-title"), loss ? "Earlier state" : !lives ? "Last state" : origin ? "Current state" : "State");
     if (worker || !origin) write($("#state"), worker ? indented(worker.stateText) : "");
-    write($("#unreadable"), worker?.unreadable ? `The application cannot read this state: ${worker.unreadable}` : "", "failure");
+    write($("#unreadable"), worker?.unreadable ? `The application cannot read this state: ${worker.unreadable}` : (loss ?? ""), "failure");
     $("#edit").hidden = !lives || Boolean(origin);
     $("#editor").hidden = !origin;
     const advice = worker?.paused ? "" : " Pause the worker to keep its turns from changing it.";

@@ -111,11 +111,11 @@ export function workerList(kindName, refresh) {
     return workersIn(kind, ended ? "ended" : filter.status, total) + matching(filter);
   }
 
-  function updateRow(row, { name, state, job }) {
+  function updateRow(row, { name, state, job, ended }) {
     $("a", row).href = workerUrl(kindName, name);
     write($("a", row), name);
     $("input", row).ariaLabel = `Select ${name}`;
-    write($("code", row), job?.schedule ?? summary(state));
+    write($("code", row), ended?.stateLoss ?? job?.schedule ?? summary(state), ended?.stateLoss && "failure");
   }
 
   function updateLiving(row, worker) {

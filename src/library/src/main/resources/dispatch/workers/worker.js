@@ -40,7 +40,7 @@ export function workerPage(kindName, name, refresh) {
   }
 
   function showFailure({ lastFailure, failures, stackTrace, ended }) {
-    $("#last-failure").hidden = !lastFailure;
+    $("#last-failure").hidden = !lastFailure || Boolean(ended?.stateLoss); // the card of the state shows that loss
     if (!lastFailure) return;
     write($("#failed-at"), past(lastFailure.at));
     write($("#failure"), lastFailure.message, failures && "failure");

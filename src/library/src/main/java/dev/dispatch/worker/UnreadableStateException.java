@@ -2,7 +2,8 @@ package dev.dispatch.worker;
 
 /**
  * The state of a worker does not fit its type in this version of the application. The state is unchanged;
- * {@link Workers#put} replaces it.
+ * {@link Workers#put} replaces it. {@link Workers#findEnded} also throws this exception for a last state that could not
+ * be kept.
  *
  * <p>A value is read exactly, or not at all, in states and in messages:
  *

@@ -213,7 +213,8 @@ public interface Workers<S> {
      * include an end that is not saved yet, which a crash of all instances would undo.
      *
      * @throws WorkersUnavailableException if only the store could tell, and fails or does not answer within 10 s
-     * @throws UnreadableStateException if the last state does not fit the type
+     * @throws UnreadableStateException if the last state does not fit the type, or if the worker has finished with a
+     *     state that was inexact or too large. The message has the cause
      */
     Optional<Ended<S>> findEnded(String name);
 

@@ -1,6 +1,7 @@
 package dev.dispatch.worker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.io.IOException;
@@ -8,8 +9,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
 /** How an application learns what became of a worker. */
@@ -81,6 +85,65 @@ class OutcomesTests {
         mails.pass(Duration.ofDays(7));
         assertThat(mails.findEnded("Ada")).isEmpty();
         assertThat(mails.findEnded("Adam")).isPresent();
+    }
+
+    record Export(Object result) {}
+
+    record Finish(String idempotencyKey) implements WorkerMessage<Export> {}
+
+    /** Finishes with the result that the name of the worker asks for. */
+    static class Exports implements Receiver<Export, Finish> {
+        @Override
+        @SuppressWarnings("NullAway") // a turn that finishes may return null
+        public Export turn(Export export, Turn turn) {
+            turn.finish();
+            return switch (turn.name()) {
+                case "Large" -> new Export("x".repeat(100_000));
+                case "Inexact" -> new Export(START);
+                default -> null;
+            };
+        }
+
+        @Override
+        public Export receive(Export export, Finish finish, Turn turn) {
+            return turn(export, turn);
+        }
+
+        @Override
+        public Schedule schedule(Export export) {
+            return Schedule.never();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lastStateThatCannotBeKeptIsNeverTakenForTheEarlierOne(boolean byMessage) {
+        Export pending = new Export("pending");
+        TestWorkers<Export> exports = new TestWorkers<>(new Exports(), Export.class, START);
+        for (String name : List.of("Large", "Inexact", "Null")) {
+            exports.enlist(name, pending);
+            if (byMessage) {
+                exports.send(name, new Finish("once"));
+            } else {
+                exports.run(name);
+            }
+        }
+
+        exports.pass(Duration.ZERO);
+
+        assertThatExceptionOfType(UnreadableStateException.class)
+                .isThrownBy(() -> exports.findEnded("Large"))
+                .withMessageContainingAll("Large", "The last state is not kept", "max-state");
+        assertThatExceptionOfType(UnreadableStateException.class)
+                .isThrownBy(() -> exports.findEnded("Inexact"))
+                .withMessageContaining("Cannot keep the state Export");
+        assertThat(exports.findEnded("Null")).contains(new Ended<>("Null", pending, START, false, null));
+        assertThatExceptionOfType(NoSuchElementException.class)
+                .isThrownBy(() -> exports.call("Large", new Finish("once")));
+
+        exports.enlist("Large", pending);
+        exports.terminate("Large");
+        assertThat(exports.findEnded("Large").map(Ended::state)).contains(pending);
     }
 
     @Test

@@ -258,7 +258,7 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
         Optional<WorkerSnapshot> ended = message.caller() == null ? Optional.empty() : findStoredEnd(name, keptSince);
         return new KeyCheck(
                 KeyCheck.Result.STORED,
-                ended.map(last -> WorkerEntry.of(last).state()).orElse(null),
+                ended.map(last -> WorkerEntry.of(last).lastState()).orElse(null),
                 keptSince);
     }
 

@@ -59,8 +59,13 @@ record WorkerResource(
      *
      * @param how null in a row of an earlier version
      * @param byGiveUpHandler whether the handler has finished the worker, after its turn had used up its attempts
+     * @param stateLoss why the last state is not kept, so that the worker's {@code state} is an earlier one; else null
      */
-    record End(Instant at, @Nullable String how, boolean byGiveUpHandler) {}
+    record End(
+            Instant at,
+            @Nullable String how,
+            boolean byGiveUpHandler,
+            @Nullable String stateLoss) {}
 
     /** {@code schedule} is in words, or says why this instance does not know it. */
     record Job(String schedule, long timeoutMillis) {
@@ -112,7 +117,11 @@ record WorkerResource(
                 worker.turns(),
                 worker.isAlive()
                         ? null
-                        : new End(Instant.ofEpochMilli(worker.endedAt()), how, isFinishedByHandler(entry.history())),
+                        : new End(
+                                Instant.ofEpochMilli(worker.endedAt()),
+                                how,
+                                isFinishedByHandler(entry.history()),
+                                entry.whyStateIsLost()),
                 worker.isAlive() && entry.hasGivenUp(),
                 worker.isAlive() && entry.waitReason().isDelayed(),
                 mailbox == null ? 0 : mailbox.messages(),

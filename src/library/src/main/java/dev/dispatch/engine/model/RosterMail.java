@@ -543,7 +543,7 @@ public final class RosterMail {
         }
         WorkerSnapshot ended = lastEnded(message.name());
         byte[] state = ended != null && ended.endedAt() >= key.keptSince()
-                ? WorkerEntry.of(ended).state()
+                ? WorkerEntry.of(ended).lastState()
                 : key.lastState();
         if (state == null && initial != null) {
             state = initial.state();

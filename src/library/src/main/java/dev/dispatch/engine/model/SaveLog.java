@@ -431,10 +431,10 @@ public final class SaveLog {
         return change == null ? 0 : change.awaited();
     }
 
-    /** The last snapshot of a worker whose end is queued; null for any other name. */
+    /** The last snapshot of a worker whose end is queued or rejected; null for any other name. */
     @Nullable
     WorkerSnapshot unsavedEnd(String name) {
-        Change change = queued.get(name);
+        Change change = queued.containsKey(name) ? queued.get(name) : rejected.get(name);
         return change == null ? null : change.ended();
     }
 

@@ -269,7 +269,9 @@ final class WorkerLifecycle {
                 ? entry.lastDueAt()
                 : entry.turnDueAt(entry.runningAttempt().dueAt());
         next.runs = entry.runs().afterTurn();
-        next.failure = Failure.resolved(entry.failure());
+        next.failure = result.failure().isEmpty()
+                ? Failure.resolved(entry.failure())
+                : Failure.ofLastState(result.failure(), now);
         next.setSchedule(result.next());
         transition(Event.COMPLETE, slot, entry, next, dueAt);
         workers.turns[slot]++;

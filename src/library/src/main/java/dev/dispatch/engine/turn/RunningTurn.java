@@ -172,10 +172,12 @@ final class RunningTurn<S> implements Turn {
                 requests.addArgument(
                         before.state(), () -> kind.codec().read(entry.state()).state());
                 S after = task.call(before.state(), this);
-                if (requests.snooze == null) {
-                    succeed(before, after);
-                } else {
+                if (requests.snooze != null) {
                     endSnoozed(before.state(), after, requests.snooze);
+                } else if (requests.finishes) {
+                    endFinished(before, after);
+                } else {
+                    succeed(before, after);
                 }
             }
         } catch (UnplacedFieldsException e) {
@@ -199,23 +201,16 @@ final class RunningTurn<S> implements Turn {
      * else that of its schedule. If the state cannot be written, or the schedule throws, the attempt fails after all.
      */
     private void succeed(Decoded<S> before, @Nullable S after) {
-        long now = clock.millis();
-        byte[] state;
-        Ending ending;
-        if (requests.finishes) {
-            state = after == null ? null : lastState(after, before);
-            ending = new Ending(Outcome.FINISHED, entry, WorkerSnapshot.NEVER, "");
-        } else if (after == null) {
+        if (after == null) {
             throw new IllegalStateException(
                     (isMessage() ? "receive" : "The turn") + " returned null instead of the new state");
-        } else {
-            state = kind.write(name(), after, before);
-            Deadline next = requests.delay != null
-                    ? kind.timing(after).afterDelay(requests.delay, clock.instant())
-                    : task.nextDeadline(after, now);
-            ending = new Ending(Outcome.COMPLETED, next, "");
         }
-        end(ending, state, collectEffects(now));
+        long now = clock.millis();
+        byte[] state = kind.write(name(), after, before);
+        Deadline next = requests.delay != null
+                ? kind.timing(after).afterDelay(requests.delay, clock.instant())
+                : task.nextDeadline(after, now);
+        end(new Ending(Outcome.COMPLETED, next, ""), state, collectEffects(now));
     }
 
     /** A snoozed attempt commits nothing. So it fails if the worker has asked for more, which would be lost. */
@@ -233,25 +228,23 @@ final class RunningTurn<S> implements Turn {
     }
 
     /**
-     * Writes the state of a finished worker. Unless a caller waits for that state, a failure is no reason to repeat the
-     * work.
+     * Computes the result after the worker has finished. If its last state cannot be written, a retry would repeat the
+     * side effects for ever. So the worker ends with the reason instead, unless a caller waits for that state.
      */
-    private byte @Nullable [] lastState(S after, Decoded<S> before) {
+    private void endFinished(Decoded<S> before, @Nullable S after) {
+        byte[] state = null;
+        String loss = "";
         try {
-            return kind.write(name(), after, before);
+            state = after == null ? null : kind.write(name(), after, before);
         } catch (IllegalArgumentException e) {
             Message message = message();
             if (message != null && message.caller() != null) {
                 throw e;
             }
-            kind.observer()
-                    .failures()
-                    .log(
-                            name(),
-                            "has finished the worker, but its last state is not kept: "
-                                    + CauseChain.of(e).message());
-            return null;
+            loss = "The last state is not kept: " + CauseChain.of(e).message();
+            kind.observer().failures().log(name(), "has finished the worker. " + loss);
         }
+        end(new Ending(Outcome.FINISHED, entry, WorkerSnapshot.NEVER, loss), state, collectEffects(clock.millis()));
     }
 
     /** Collects what a successful attempt commits besides its state. Returns null if there is nothing. */

@@ -281,8 +281,15 @@ public record WorkerKind<S>(
                 && !entry.runs().addsTurn();
     }
 
-    /** Throws an {@link UnreadableStateException} if the state does not fit its type. */
+    /**
+     * Throws an {@link UnreadableStateException} if the state does not fit its type, or if the worker has finished with
+     * a state that was not kept.
+     */
     public Decoded<S> read(WorkerSnapshot worker) {
+        String loss = WorkerEntry.of(worker).whyStateIsLost();
+        if (loss != null) {
+            throw new UnreadableStateException(name, worker.name(), new IllegalStateException(loss));
+        }
         try {
             return codec.read(WorkerEntry.of(worker).state());
         } catch (IllegalStateException e) {

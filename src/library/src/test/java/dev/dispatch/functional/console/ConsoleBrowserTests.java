@@ -88,7 +88,7 @@ class ConsoleBrowserTests {
         public String giveUp(String state, String failure, Turn turn) {
             Assert.state(!state.equals("anonymous"), "The sender is unknown");
             turn.finish();
-            return "returned";
+            return state.equals("bulky") ? "x".repeat(100_000) : "returned";
         }
     }
 
@@ -277,6 +277,20 @@ class ConsoleBrowserTests {
             browser.click("[data-name=Ada] a");
             browser.awaitText("#status", "Gave up");
             browser.awaitText("#last-outcome", "Gave up");
+        }
+    }
+
+    @Test
+    void endedWorkerShowsWhyItsLastStateIsNotKept() {
+        Workers<String> parcels = workers(application, "parcels");
+        parcels.enlist("Cy", "bulky");
+        await().until(() -> parcels.find("Cy").isEmpty());
+
+        try (Browser browser = open("/workers/parcels?status=ended")) {
+            browser.awaitText("[data-name=Cy] .state", "The last state is not kept");
+            browser.click("[data-name=Cy] a");
+            browser.awaitText("#state-title", "Earlier state");
+            browser.awaitText("#unreadable", "max-state");
         }
     }
 

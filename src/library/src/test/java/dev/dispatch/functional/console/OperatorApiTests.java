@@ -2,12 +2,14 @@ package dev.dispatch.functional.console;
 
 import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.UnreadableStateException;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.WorkerQuery;
 import dev.dispatch.worker.Workers;
@@ -27,6 +29,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -75,6 +78,10 @@ class OperatorApiTests {
                         case "bounced" -> throw new IllegalArgumentException("No mailbox " + turn.name());
                         case "slow" -> new CountDownLatch(1).await();
                         case "due" -> turn.finish();
+                        case "large" -> {
+                            turn.finish();
+                            return new Mail("x".repeat(100_000));
+                        }
                         default -> {}
                     }
                     return new Mail("sent");
@@ -166,6 +173,36 @@ class OperatorApiTests {
         assertThat(get(MAILS + "?status=ended&search=REMINDER").findValuesAsString("how"))
                 .containsExactlyInAnyOrder("finished", "terminated");
         assertThat(get(MAILS + "/reminder-3").get("attempts")).isEqualTo(attempts);
+    }
+
+    @Test
+    void lossOfALastStateOutlastsAFailoverAndARestart() {
+        List<String> names =
+                IntStream.range(0, 10).mapToObj(number -> "export-" + number).toList();
+        names.forEach(name -> mails().enlist(name, new Mail("large")));
+        await().until(() -> names.stream().allMatch(name -> mails().find(name).isEmpty()));
+
+        dispatch.instance(0).close();
+        assertLastStatesAreLost(workers(dispatch.instance(1), "mails"), names);
+
+        dispatch.closeInstances();
+        start();
+        start();
+        assertLastStatesAreLost(mails(), names);
+        assertThat(get(MAILS + "?status=ended&search=export").findValuesAsString("stateLoss"))
+                .hasSameSizeAs(names)
+                .allMatch(loss -> loss.contains("max-state"));
+        assertThat(get(MAILS + "/export-0?ended=true").at("/ended/stateLoss").stringValue())
+                .contains("max-state");
+        assertThat(mails().eraseAll(WorkerQuery.all().where("step", "large"))).isEqualTo(names.size());
+    }
+
+    private static void assertLastStatesAreLost(Workers<Mail> mails, List<String> names) {
+        for (String name : names) {
+            assertThatExceptionOfType(UnreadableStateException.class)
+                    .isThrownBy(() -> mails.findEnded(name))
+                    .withMessageContainingAll(name, "The last state is not kept", "max-state");
+        }
     }
 
     @Test

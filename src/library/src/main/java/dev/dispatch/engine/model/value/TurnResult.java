@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param token copied from the {@link WorkerEntry.Attempt}
  * @param turnKey copied from the attempt too
- * @param state the next or last state; null after a failure, and if a worker finishes without one
+ * @param state the next or last state; null after a failure, and if a worker finishes without one that can be kept
  * @param next when the next turn is due or, after a failure, the retry. A message that leaves the scheduled turn alone
  *     returns the present {@link WorkerEntry#deadline}
- * @param failure why the attempt failed; empty if it did not
+ * @param failure why the attempt failed, or why the last state of a finished worker is not kept; else empty
  * @param tookMillis the duration of the attempt
  * @param trace the id of the attempt's trace; null if there is none
  * @param cause groups similar failures; see {@link FailureGroup}

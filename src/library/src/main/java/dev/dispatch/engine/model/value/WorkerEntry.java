@@ -99,6 +99,9 @@ public record WorkerEntry(
         private static final String GAVE_UP = "Gave up after ";
         private static final String CRASHED = "Paused, as an instance ended or ran out of memory during this turn, ";
 
+        /** The cause of {@link #ofLastState}. It is stored, and {@link FailureGroup#cause} never computes it. */
+        private static final long LAST_STATE = 1;
+
         public Failure {
             cause = cause != 0 ? cause : FailureGroup.cause(0, message, "");
         }
@@ -137,6 +140,11 @@ public record WorkerEntry(
             return last == null
                     ? null
                     : new Failure(last.attempts, dueAt, last.since, last.at, last.message, last.cause);
+        }
+
+        /** Says why a worker has finished without its last state. No attempt has failed for it. */
+        public static Failure ofLastState(String message, long now) {
+            return new Failure(0, now, now, now, message, LAST_STATE);
         }
 
         /** Resets the count of attempts, and so the backoff. The rest stays visible as the worker's last failure. */
@@ -287,6 +295,16 @@ public record WorkerEntry(
 
     public boolean hasGivenUp() {
         return waitReason == WaitReason.GAVE_UP;
+    }
+
+    /** Why the worker has finished without its last state, so that {@link #state} is an earlier one; else null. */
+    public @Nullable String whyStateIsLost() {
+        return failure != null && failure.cause() == Failure.LAST_STATE ? failure.message() : null;
+    }
+
+    /** The last state of an ended worker; null if that state {@linkplain #whyStateIsLost is lost}. */
+    public byte @Nullable [] lastState() {
+        return whyStateIsLost() == null ? state : null;
     }
 
     /** Whether the running attempt handles a message. */
