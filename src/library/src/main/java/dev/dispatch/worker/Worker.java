@@ -49,19 +49,14 @@ package dev.dispatch.worker;
  * <h2>Deploys</h2>
  *
  * <p>An instance preserves the fields that only another version knows, also with {@code ignoreUnknown}. These fields
- * stay with their object:
+ * stay with their object. An object inside the state is the same if it is unchanged, or if it has the same unique
+ * {@code id} and subtype. That holds for the value of a field, the value of a map's key, and an element of a
+ * collection. An {@code id} that is empty, zero or a small negative number does not count.
  *
- * <ul>
- *   <li>An element of a collection is the same object if it has the same unique {@code id}, or if it is unchanged. An
- *       {@code id} that is empty, zero or a small negative number does not count.
- *   <li>The value of a field or of a map's key is the same object, unless its {@code id} or its subtype changes, or the
- *       former state had the new value in another place.
- * </ul>
- *
- * <p>If such an object disappears while another one appears, the instance cannot tell whether they are the same. The
- * attempt then waits without counting, as long as any instance has another version of the state's type. Versions differ
- * if the fields or constants of that type differ, at any depth and in its declared subtypes. If no other version runs,
- * the instance drops the fields, and logs that with the worker's name.
+ * <p>If an object without an {@code id} changes, or if one disappears while another one appears, the instance cannot
+ * tell whether they are the same. The attempt then waits without counting, as long as any instance has another version
+ * of the state's type. Versions differ if the fields or constants of that type differ, at any depth and in its declared
+ * subtypes. If no other version runs, the instance drops the fields, and logs that with the worker's name.
  *
  * <p>An unknown enum constant is read as the {@code @JsonEnumDefaultValue}, if the mapper or the field enables
  * {@code READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE}. A primitive reads null as 0 or false, if the mapper disables

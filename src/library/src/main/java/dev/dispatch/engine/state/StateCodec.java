@@ -12,7 +12,6 @@ import dev.dispatch.engine.state.unknown.UnknownFields;
 import dev.dispatch.worker.Workers;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -188,11 +187,7 @@ public final class StateCodec<S> {
                 UnknownFields unknown = new UnknownFields(writer, before.report);
                 // The turn may have changed the former state in place, so that state is read again
                 json = unknown.carryOver(before.json, parse(reader, before.json, new ReadReport()), state);
-                unplaced = new TreeSet<>(unknown.unplaced());
-                // Only a deploy offers a safe choice, which is to wait. Afterwards the fields would be dropped instead
-                if (!unknown.keptByPlace().isEmpty() && otherVersions.arePresent()) {
-                    unplaced.addAll(unknown.keptByPlace());
-                }
+                unplaced = unknown.unplaced();
             }
         } catch (RuntimeException e) {
             throw new IllegalArgumentException(

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,8 +39,6 @@ class UnknownFieldsTests {
     record Site(@JsonAlias("polls") int checks) {}
 
     record Item(int id) {}
-
-    record Sum(int amount) {}
 
     record Wallet(BigDecimal balance) {
         public boolean isEmpty() {
@@ -87,9 +86,9 @@ class UnknownFieldsTests {
 
     @Test
     void renamedFieldKeepsWhatIsUnknownInsideIt() {
-        record Box(@JsonAlias("old") Sum item) {}
-        assertThat(turn(Box.class, "{'old':{'amount':1,'x':2}}", box -> new Box(new Sum(5))))
-                .isEqualTo("{'item':{'amount':5,'x':2},'old':{'amount':5,'x':2}}");
+        record Box(@JsonAlias("old") Task item) {}
+        assertThat(turn(Box.class, "{'old':{'id':1,'tries':0,'x':2}}", box -> new Box(new Task(1, 5))))
+                .isEqualTo("{'item':{'id':1,'tries':5,'x':2},'old':{'id':1,'tries':5,'x':2}}");
     }
 
     @Test
@@ -107,9 +106,9 @@ class UnknownFieldsTests {
     void ignoreUnknownLosesNothing() {
         @JsonIgnoreProperties(ignoreUnknown = true)
         record Lenient(
-                @JsonIgnoreProperties(ignoreUnknown = true) Sum item) {}
-        assertThat(turn(Lenient.class, "{'item':{'amount':1,'x':2},'y':3}", any -> new Lenient(new Sum(5))))
-                .isEqualTo("{'item':{'amount':5,'x':2},'y':3}");
+                @JsonIgnoreProperties(ignoreUnknown = true) Task item) {}
+        assertThat(turn(Lenient.class, "{'item':{'id':1,'tries':0,'x':2},'y':3}", any -> new Lenient(new Task(1, 5))))
+                .isEqualTo("{'item':{'id':1,'tries':5,'x':2},'y':3}");
 
         JsonMapper mapper = JsonMapper.builder()
                 .withConfigOverride(
@@ -320,19 +319,49 @@ class UnknownFieldsTests {
     }
 
     @Test
-    void changedObjectWithoutAnIdWaitsForTheVersionThatKnowsItsField() {
-        record Shop(Line offer, Item item, int visits) {}
-        StateCodec<Shop> codec = Codecs.codec(Shop.class);
-        codec.otherVersions().lookUpIn(() -> true);
-        var before = codec.read(
-                Codecs.json("{'offer':{'product':'cheese','discount':50},'item':{'id':1,'x':2},'visits':0,'y':3}"));
+    void newStreetNeverGetsTheFlatOfTheOldOne() {
+        record Address(String street) {}
+        record Customer(Address home, Map<String, Address> others, int visits) {}
+        String stored = "{'home':{'street':'a','flat':1},'others':{'work':{'street':'b','flat':2}},'visits':0,'x':3}";
+        Address home = new Address("a");
+        Map<String, Address> others = Map.of("work", new Address("b"));
 
-        assertThat(catchThrowableOfType(
-                        UnplacedFieldsException.class,
-                        () -> codec.write(new Shop(new Line("television"), new Item(1), 0), before)))
-                .returns("'discount'", UnplacedFieldsException::fields);
-        assertThat(Codecs.text(codec.write(new Shop(new Line("cheese"), new Item(1), 1), before)))
-                .isEqualTo("{'offer':{'product':'cheese','discount':50},'item':{'id':1,'x':2},'visits':1,'y':3}");
+        assertThat(unplaced("flat", Customer.class, stored, new Customer(new Address("c"), others, 0)))
+                .isEqualTo("{'home':{'street':'c'},'others':{'work':{'street':'b','flat':2}},'visits':0,'x':3}");
+        assertThat(unplaced("flat", Customer.class, stored, new Customer(home, Map.of("work", new Address("c")), 0)))
+                .isEqualTo("{'home':{'street':'a','flat':1},'others':{'work':{'street':'c'}},'visits':0,'x':3}");
+        assertThat(turn(Customer.class, stored, any -> new Customer(home, others, 1)))
+                .isEqualTo(stored.replace("'visits':0", "'visits':1"));
+    }
+
+    @Test
+    void objectsInsideAChangedOneKeepTheirFields() {
+        record Cart(Line offer, List<Task> tasks) {}
+        record Shop(Cart cart) {}
+        String stored =
+                "{'cart':{'offer':{'product':'a','x':1},'tasks':[{'id':1,'tries':0,'x':2},{'id':2,'tries':0,'x':3}]}}";
+
+        assertThat(turn(Shop.class, stored, any -> new Shop(new Cart(new Line("a"), List.of(new Task(2, 1))))))
+                .isEqualTo("{'cart':{'offer':{'product':'a','x':1},'tasks':[{'id':2,'tries':1,'x':3}]}}");
+    }
+
+    @Test
+    void objectWhoseSetHasAnotherOrderIsUnchanged() {
+        record Labels(LinkedHashSet<String> all) {}
+        record Post(Labels labels) {}
+        Post reordered = new Post(new Labels(new LinkedHashSet<>(List.of("b", "a"))));
+
+        assertThat(turn(Post.class, "{'labels':{'all':['a','b'],'x':1}}", any -> reordered))
+                .isEqualTo("{'labels':{'all':['b','a'],'x':1}}");
+    }
+
+    @Test
+    void stateInsideTheWrapperOfASubtypeKeepsItsFields() {
+        @JsonTypeName("Job")
+        @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
+        record Job(int tries) {}
+        assertThat(turn(Job.class, "{'Job':{'tries':0,'x':1}}", any -> new Job(1)))
+                .isEqualTo("{'Job':{'tries':1,'x':1}}");
     }
 
     @Test
@@ -383,8 +412,8 @@ class UnknownFieldsTests {
     @Test
     void fieldsStayWithTheirSubtype() {
         String stored = "{'payment':{'x':2.50,'@type':'Card','amount':1}}";
-        assertThat(turn(Order.class, stored, any -> new Order(new Card(5))))
-                .isEqualTo("{'payment':{'@type':'Card','amount':5,'sum':5,'x':2.50}}");
+        assertThat(turn(Order.class, stored, any -> new Order(new Card(1))))
+                .isEqualTo("{'payment':{'@type':'Card','amount':1,'sum':1,'x':2.50}}");
         assertThat(unplaced("x", Order.class, stored, new Order(new Cash(5))))
                 .isEqualTo("{'payment':{'@type':'Cash','amount':5}}");
     }

@@ -27,14 +27,20 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.StringUtils;
 
-/** A deploy adds a discount to the lines of a cart, and an old instance replaces the cheese by a television. */
+/**
+ * A deploy adds a discount to the lines of a cart, and a flat to its address. An old instance replaces the cheese by a
+ * television, and the address by another one.
+ */
 @Slow
 @ExtendWith(OutputCaptureExtension.class)
 class NewFieldTests {
     private static final NewLine BREAD = new NewLine("bread", 5);
-    private static final NewCart DISCOUNTED = new NewCart(List.of(new NewLine("cheese", 50), BREAD));
-    private static final NewCart REPLACED = new NewCart(List.of(new NewLine("television", 0), BREAD));
-    private static final OldCart OLD_REPLACED = new OldCart(List.of(new OldLine("television"), new OldLine("bread")));
+    private static final NewCart DISCOUNTED =
+            new NewCart(List.of(new NewLine("cheese", 50), BREAD), new NewAddress("High Street", 7));
+    private static final NewCart REPLACED =
+            new NewCart(List.of(new NewLine("television", 0), BREAD), new NewAddress("Mill Lane", 0));
+    private static final OldCart OLD_REPLACED =
+            new OldCart(List.of(new OldLine("television"), new OldLine("bread")), new OldAddress("Mill Lane"));
 
     @RegisterExtension
     final DispatchExtension dispatch = new DispatchExtension();
@@ -53,11 +59,15 @@ class NewFieldTests {
 
     record OldLine(String product) {}
 
-    record OldCart(List<OldLine> lines) {}
+    record OldAddress(String street) {}
+
+    record OldCart(List<OldLine> lines, OldAddress address) {}
 
     record NewLine(String product, int discount) {}
 
-    record NewCart(List<NewLine> lines) {}
+    record NewAddress(String street, int flat) {}
+
+    record NewCart(List<NewLine> lines, NewAddress address) {}
 
     record Replace<S>(String product) implements WorkerMessage<S> {}
 
@@ -84,7 +94,7 @@ class NewFieldTests {
         public NewCart turn(NewCart cart, Turn turn) {
             newAttempts.add(new Attempt(turn));
             return new NewCart(
-                    List.of(new NewLine("television", 0), cart.lines().get(1)));
+                    List.of(new NewLine("television", 0), cart.lines().get(1)), REPLACED.address());
         }
 
         @Override
@@ -138,7 +148,7 @@ class NewFieldTests {
 
         await().untilAsserted(() ->
                 assertThat(carts.stream()).extracting(Status::state).containsExactly(OLD_REPLACED, OLD_REPLACED));
-        assertThat(log).contains("Ada (carts) loses 'discount'", "Bob (carts) loses 'discount'");
+        assertThat(log).contains("Ada (carts) loses 'discount', 'flat'", "Bob (carts) loses 'discount', 'flat'");
         Workers<NewCart> again = workers(startNew("--dispatch.caller-only=true"), "carts");
         assertThat(again.stream()).extracting(Status::state).containsExactly(REPLACED, REPLACED);
     }
@@ -153,8 +163,8 @@ class NewFieldTests {
                 .withMessageContainingAll("Ada", "'discount'", "after the deploy", "'id'");
         assertThat(newCarts.find("Ada").map(Status::state)).contains(DISCOUNTED);
 
-        carts.update("Bob", cart -> new OldCart(cart.lines().subList(1, 2)));
-        assertThat(newCarts.find("Bob").map(Status::state)).contains(new NewCart(List.of(BREAD)));
+        carts.update("Bob", cart -> new OldCart(cart.lines().subList(1, 2), cart.address()));
+        assertThat(newCarts.find("Bob").map(Status::state)).contains(new NewCart(List.of(BREAD), DISCOUNTED.address()));
 
         dispatch.instance(1).close();
         await().ignoreException(WorkersUnavailableException.class)

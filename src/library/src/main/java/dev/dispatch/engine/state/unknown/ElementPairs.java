@@ -69,7 +69,7 @@ final class ElementPairs {
     }
 
     /** Looks through a wrapper, such as one that names the subtype. */
-    private static JsonNode fieldsOf(JsonNode element) {
+    static JsonNode fieldsOf(JsonNode element) {
         JsonNode inner = element;
         if (element.isObject() && element.size() == 1 && ID.stream().noneMatch(element::has)) {
             inner = element.iterator().next();

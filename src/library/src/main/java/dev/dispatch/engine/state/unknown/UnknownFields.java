@@ -25,16 +25,15 @@ import tools.jackson.databind.node.ObjectNode;
  * this version reads as a default. It walks three trees together: <i>stored</i> is the former JSON, <i>known</i> is the
  * former state as this version writes it, and <i>next</i> is the new state.
  *
- * <p>It never guesses which object is which. An element of a collection is recognized by its {@code id}, or because it
- * is unchanged. An entry of a map is recognized by its key, and any other object {@linkplain #keptByPlace by its
- * place}. A former object that is not recognized has <i>left</i>, and a next one has <i>arrived</i>. If one object
- * leaves and another arrives, they may be the same. The unknown fields of the former one are then {@link #unplaced}.
+ * <p>It never guesses which object is which. An object is recognized by its {@code id}, or because it is unchanged. A
+ * place or a key is not enough, because a turn may have put another object there. A former object that is not
+ * recognized has <i>left</i>, and a next one has <i>arrived</i>. If one object leaves and another arrives, they may be
+ * the same. The unknown fields of the former one are then {@link #unplaced}.
  */
 public final class UnknownFields {
     private final JsonTrees trees;
     private final ReadReport report;
     private final Set<String> unplaced = new TreeSet<>();
-    private final Set<String> keptByPlace = new TreeSet<>();
 
     /**
      * The unknown fields of the objects that have left. The key is the collection if the object has an {@code id},
@@ -48,6 +47,12 @@ public final class UnknownFields {
     /** The fingerprints of all objects in the former state. */
     private final Set<String> formerObjects = new HashSet<>();
 
+    /** The objects without an {@code id} that have changed in their place. Each may be another object now. */
+    private final Set<JsonNode> changed = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    /** The former state itself, without a wrapper that names its subtype. It stays the same object. */
+    private JsonNode root = MissingNode.getInstance();
+
     private int restoredValues;
 
     public UnknownFields(ObjectWriter writer, ReadReport report) {
@@ -57,6 +62,7 @@ public final class UnknownFields {
 
     public byte[] carryOver(byte[] stored, Object before, Object after) {
         JsonNode known = trees.of(before);
+        root = trees.typeOf(known) == null ? ElementPairs.fieldsOf(known) : known;
         objectsIn(known).map(trees::fingerprint).forEach(formerObjects::add);
         JsonNode next = carryOver(JsonTrees.parse(stored), known, trees.of(after));
         left.forEach((key, fields) -> {
@@ -70,11 +76,6 @@ public final class UnknownFields {
     /** The fields and constants that the new JSON lacks, although their object may still exist. */
     public Set<String> unplaced() {
         return unplaced;
-    }
-
-    /** The fields that the new JSON has in a changed object without an {@code id}, which may be another object now. */
-    public Set<String> keptByPlace() {
-        return keptByPlace;
     }
 
     /** Returns what to write in the place of {@code next}, which it may change. */
@@ -94,20 +95,27 @@ public final class UnknownFields {
         return next;
     }
 
-    /** For the value of a field or of a map's entry, which is the same object unless something shows the opposite. */
+    /**
+     * For the value of a field or of a map's entry. If it changes without an {@code id}, it loses only its own unknown
+     * fields, because the objects inside it are recognized by themselves.
+     */
+    @SuppressWarnings("ReferenceEquality") // the root is one node
     private JsonNode carryOverInPlace(JsonNode stored, JsonNode known, JsonNode next) {
         if (!known.isObject() || !next.isObject() || known.equals(next)) {
             return carryOver(stored, known, next);
         }
         String id = ElementPairs.idOf(known);
-        boolean isAnother = id != null ? !id.equals(ElementPairs.idOf(next)) : hasMoved(known, next);
-        return isAnother ? replace(stored, known, next) : carryOver(stored, known, next);
-    }
-
-    /** Whether the former state had the next object in another place, as after {@code previous = current}. */
-    private boolean hasMoved(JsonNode known, JsonNode next) {
+        if (id != null) {
+            return id.equals(ElementPairs.idOf(next)) ? carryOver(stored, known, next) : replace(stored, known, next);
+        }
         String fingerprint = trees.fingerprint(next);
-        return formerObjects.contains(fingerprint) && !fingerprint.equals(trees.fingerprint(known));
+        if (known != root && !fingerprint.equals(trees.fingerprint(known))) {
+            if (formerObjects.contains(fingerprint)) { // it has moved here, as after previous = current
+                return replace(stored, known, next);
+            }
+            changed.add(known);
+        }
+        return carryOver(stored, known, next);
     }
 
     private JsonNode replace(JsonNode stored, JsonNode known, JsonNode next) {
@@ -135,7 +143,7 @@ public final class UnknownFields {
         for (Map.Entry<String, JsonNode> field : stored.properties()) {
             List<String> names = knownNames(field.getKey(), known);
             if (names.isEmpty() && report.isUnknown(field.getKey())) {
-                if (isSameType) {
+                if (isSameType && !changed.contains(known)) {
                     next.putIfAbsent(field.getKey(), field.getValue());
                 } else {
                     unplaced.add(field.getKey());
@@ -146,21 +154,11 @@ public final class UnknownFields {
                     continue;
                 }
                 if (next.has(name) && (isSameType || field.getValue().isContainer())) {
-                    noteIfChanged(field.getValue(), known.get(name), next.get(name));
                     next.set(name, carryOverInPlace(field.getValue(), known.get(name), next.get(name)));
                 } else {
                     leave(known, field.getValue(), known.get(name));
                 }
             }
-        }
-    }
-
-    private void noteIfChanged(JsonNode stored, JsonNode known, JsonNode next) {
-        boolean isPlainObject = known.isObject() && !trees.isMap(known) && ElementPairs.idOf(known) == null;
-        if (isPlainObject && next.isObject() && !known.equals(next)) {
-            stored.propertyNames().stream()
-                    .filter(name -> knownNames(name, known).isEmpty() && report.isUnknown(name))
-                    .forEach(keptByPlace::add);
         }
     }
 
