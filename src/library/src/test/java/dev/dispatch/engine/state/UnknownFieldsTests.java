@@ -328,8 +328,9 @@ class UnknownFieldsTests {
 
         assertThat(unplaced("flat", Customer.class, stored, new Customer(new Address("c"), others, 0)))
                 .isEqualTo("{'home':{'street':'c'},'others':{'work':{'street':'b','flat':2}},'visits':0,'x':3}");
-        assertThat(unplaced("flat", Customer.class, stored, new Customer(home, Map.of("work", new Address("c")), 0)))
-                .isEqualTo("{'home':{'street':'a','flat':1},'others':{'work':{'street':'c'}},'visits':0,'x':3}");
+        assertThat(turn(Customer.class, stored, any -> new Customer(home, Map.of("work", new Address("c")), 0)))
+                .as("a key identifies its value, as an id does")
+                .isEqualTo(stored.replace("'b'", "'c'"));
         assertThat(turn(Customer.class, stored, any -> new Customer(home, others, 1)))
                 .isEqualTo(stored.replace("'visits':0", "'visits':1"));
     }

@@ -25,10 +25,10 @@ import tools.jackson.databind.node.ObjectNode;
  * this version reads as a default. It walks three trees together: <i>stored</i> is the former JSON, <i>known</i> is the
  * former state as this version writes it, and <i>next</i> is the new state.
  *
- * <p>It never guesses which object is which. An object is recognized by its {@code id}, or because it is unchanged. A
- * place or a key is not enough, because a turn may have put another object there. A former object that is not
- * recognized has <i>left</i>, and a next one has <i>arrived</i>. If one object leaves and another arrives, they may be
- * the same. The unknown fields of the former one are then {@link #unplaced}.
+ * <p>It never guesses which object is which. An object is recognized by its {@code id}, by its key in a map, or because
+ * it is unchanged. Its place in a field is not enough, because a turn may have put another object there. A former
+ * object that is not recognized has <i>left</i>, and a next one has <i>arrived</i>. If one object leaves and another
+ * arrives, they may be the same. The unknown fields of the former one are then {@link #unplaced}.
  */
 public final class UnknownFields {
     private final JsonTrees trees;
@@ -96,11 +96,11 @@ public final class UnknownFields {
     }
 
     /**
-     * For the value of a field or of a map's entry. If it changes without an {@code id}, it loses only its own unknown
-     * fields, because the objects inside it are recognized by themselves.
+     * For the value of a field or of a map's entry. If it changes without an {@code id} or a key, it loses only its own
+     * unknown fields, because the objects inside it are recognized by themselves.
      */
     @SuppressWarnings("ReferenceEquality") // the root is one node
-    private JsonNode carryOverInPlace(JsonNode stored, JsonNode known, JsonNode next) {
+    private JsonNode carryOverInPlace(JsonNode stored, JsonNode known, JsonNode next, boolean hasKey) {
         if (!known.isObject() || !next.isObject() || known.equals(next)) {
             return carryOver(stored, known, next);
         }
@@ -113,7 +113,9 @@ public final class UnknownFields {
             if (formerObjects.contains(fingerprint)) { // it has moved here, as after previous = current
                 return replace(stored, known, next);
             }
-            changed.add(known);
+            if (!hasKey) {
+                changed.add(known);
+            }
         }
         return carryOver(stored, known, next);
     }
@@ -154,7 +156,9 @@ public final class UnknownFields {
                     continue;
                 }
                 if (next.has(name) && (isSameType || field.getValue().isContainer())) {
-                    next.set(name, carryOverInPlace(field.getValue(), known.get(name), next.get(name)));
+                    next.set(
+                            name,
+                            carryOverInPlace(field.getValue(), known.get(name), next.get(name), /* hasKey= */ false));
                 } else {
                     leave(known, field.getValue(), known.get(name));
                 }
@@ -193,7 +197,7 @@ public final class UnknownFields {
             } else {
                 keys.forEach(each -> entries.put(each, stored.get(each)));
                 String last = keys.getLast();
-                entries.put(last, carryOverInPlace(stored.get(last), known.get(key), value));
+                entries.put(last, carryOverInPlace(stored.get(last), known.get(key), value, /* hasKey= */ true));
             }
         });
         storedKeys.forEach((key, keys) -> keys.forEach(each -> leave(known, stored.get(each), known.get(key))));
