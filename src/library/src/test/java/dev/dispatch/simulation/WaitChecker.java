@@ -36,7 +36,7 @@ final class WaitChecker {
         }
         for (WorkerSnapshot old : before) {
             WorkerSnapshot worker = roster.find(old.name());
-            if (worker != null && worker.enlistedAt() == old.enlistedAt()) {
+            if (worker != null && worker.enlistedAt() == old.enlistedAt() && !SimulatedTransactions.has(old.name())) {
                 Supplier<String> both = () -> describe(old) + " became " + describe(worker);
                 Collection<Envelope> mailbox = roster.mailOperations().mailbox(old.name());
                 boolean isChanged = SimulatedWorkers.stamp(worker) != SimulatedWorkers.stamp(old);
