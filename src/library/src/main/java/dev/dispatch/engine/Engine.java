@@ -41,6 +41,7 @@ import dev.dispatch.engine.overview.Overview;
 import dev.dispatch.engine.settings.EngineSettings;
 import dev.dispatch.engine.store.CrashCheck;
 import dev.dispatch.engine.store.WorkerStore;
+import dev.dispatch.engine.store.membership.Heartbeat;
 import dev.dispatch.engine.store.membership.MembershipService;
 import dev.dispatch.engine.store.outbox.writer.CurrentTransaction;
 import dev.dispatch.engine.store.tables.PauseTable;
@@ -268,8 +269,12 @@ public final class Engine implements AopInfrastructureBean {
             } else if (store.isPresent()) {
                 // Tests with cluster names of their own may keep the same kinds in one store
                 Set<String> exclusiveKinds = settings.test().isTest() ? Set.of() : Set.copyOf(declared.keySet());
-                var service =
-                        new MembershipService(store.get().instanceTable(), properties, exclusiveKinds, failures.get());
+                Heartbeat heartbeat = Heartbeat.inThisProcess(
+                        properties.cluster().name(),
+                        exclusiveKinds,
+                        settings.isCallerOnly(),
+                        store.get().instanceTable());
+                var service = new MembershipService(heartbeat, properties, failures.get());
                 membership = Optional.of(service);
                 service.reportAnswersTo(store.get().status()::onHeartbeat);
                 store.get().checkRoutes(service.process(), service::lastHeartbeat);
@@ -585,6 +590,8 @@ public final class Engine implements AopInfrastructureBean {
     /**
      * Keeps the runners of the application, and its readiness, waiting until this instance has a permit and its
      * workers.
+     *
+     * @throws StartRefusedException if living instances keep this one out for some minutes
      */
     public void awaitWorkers() {
         if (background != null) {

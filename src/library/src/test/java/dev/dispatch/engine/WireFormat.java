@@ -23,6 +23,7 @@ import dev.dispatch.engine.model.roster.RosterSnapshot;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.settings.EngineSettings;
 import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.store.membership.Heartbeat;
 import dev.dispatch.engine.store.membership.MembershipService;
 import dev.dispatch.engine.store.outbox.ApplyOutbox;
 import dev.dispatch.engine.store.tables.InstanceTable;
@@ -184,7 +185,10 @@ public final class WireFormat {
         InstanceTable unreachable = Mockito.mock(InstanceTable.class, call -> {
             throw new StoreException("This test has no database", false);
         });
-        var membership = new MembershipService(unreachable, TestSettings.of(), Set.of(), new TaskFailures(Meters.NONE));
+        var membership = new MembershipService(
+                Heartbeat.inThisProcess("wire", Set.of(), false, unreachable),
+                TestSettings.of(),
+                new TaskFailures(Meters.NONE));
         membership.stop();
         return config(Optional.of(membership));
     }

@@ -97,7 +97,8 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource, Stor
                         Set.of(SimulatedWorkers.KIND),
                         host,
                         "",
-                        instance.number),
+                        instance.number,
+                        false),
                 world.bug.instanceTable(connection, instance),
                 pid -> world.instances.stream().anyMatch(other -> other.number == pid),
                 time::nanos);

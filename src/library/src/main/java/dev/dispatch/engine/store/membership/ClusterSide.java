@@ -23,6 +23,8 @@ import java.util.stream.Collectors;
  *   <li>A smaller side may go on after a delay, because a split can leave no side with half.
  *   <li>A side without a listed member waits until the heartbeats of all listed instances have expired. Such a side may
  *       be a new instance that reaches only the database.
+ *   <li>A side that can run workers does not wait for a list of caller-only instances, because those take no turns and
+ *       save nothing.
  * </ul>
  *
  * @param view the members that this instance sees, by their ids
@@ -42,9 +44,13 @@ record ClusterSide(MembershipSnapshot snapshot, Map<UUID, Peer> view, Set<UUID> 
         return members.values().stream().map(Peer::process).collect(Collectors.toUnmodifiableSet());
     }
 
-    /** The listed processes that may be alive, and are not in the view. */
+    /** The listed processes for which this side waits: they may be alive, and are not in the view. */
     List<UUID> missing() {
-        return snapshot.livingOutside(processes(view));
+        // Callers still count while the list has another instance. They may see that instance alive and taking turns,
+        // although it lacks the database, and so looks dead from here
+        return snapshot.areCallers(snapshot.list().processes()) && !snapshot.areCallers(processes(view))
+                ? List.of()
+                : snapshot.livingOutside(processes(view));
     }
 
     boolean hasListedMember() {

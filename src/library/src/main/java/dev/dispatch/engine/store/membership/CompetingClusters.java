@@ -15,9 +15,12 @@ import java.util.stream.Stream;
 /**
  * The clusters of other names that keep a kind of this instance in the same store, as after a change of
  * {@code dispatch.cluster.name}. Only one of these clusters may act. Their instances are the <em>competitors</em> of
- * this one.
+ * this one, except for caller-only instances, which take no turns and save nothing.
  */
 record CompetingClusters(Map<String, ClusterRow> clusters, List<InstanceRow> rows, Set<UUID> dead) {
+    CompetingClusters {
+        rows = rows.stream().filter(row -> !row.identity().isCallerOnly()).toList();
+    }
 
     /**
      * The instances for which this one must wait. Of two instances that are not listed yet, the older one goes first.

@@ -89,11 +89,6 @@ final class HazelcastMember implements LocalMember {
     }
 
     @Override
-    public boolean isCallerOnly() {
-        return MemberConfig.isCallerOnly(cluster.getLocalMember());
-    }
-
-    @Override
     public CompletionStage<Boolean> ping(UUID member) {
         return ask(member).thenApply(Pong::actsWithSender);
     }

@@ -72,10 +72,16 @@ public final class Heartbeat {
         this.nanoTime = nanoTime;
     }
 
-    /** The heartbeat of a new instance in this process. */
-    static Heartbeat inThisProcess(String cluster, Set<String> kinds, InstanceTable table) {
+    /**
+     * The heartbeat of a new instance in this process.
+     *
+     * @param kinds no other cluster may keep one of these in the same store
+     */
+    public static Heartbeat inThisProcess(
+            String cluster, Set<String> kinds, boolean isCallerOnly, InstanceTable table) {
         long ownPid = ProcessHandle.current().pid();
-        Identity self = new Identity(UUID.randomUUID(), cluster, kinds, HostName.local(), pidNamespace(), ownPid);
+        Identity self =
+                new Identity(UUID.randomUUID(), cluster, kinds, HostName.local(), pidNamespace(), ownPid, isCallerOnly);
         return new Heartbeat(self, table, pid -> ProcessHandle.of(pid).isPresent(), System::nanoTime);
     }
 

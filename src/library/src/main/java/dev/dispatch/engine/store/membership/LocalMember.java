@@ -22,11 +22,6 @@ public interface LocalMember {
     /** Whether the member has begun to shut down. In the end it sees only itself, although the others are well. */
     boolean isLeaving();
 
-    /** Whether this instance never holds workers. */
-    default boolean isCallerOnly() {
-        return false;
-    }
-
     /** Calls {@link MemberListPermits#actsWith} at another member. Fails if there is no answer within two seconds. */
     CompletionStage<Boolean> ping(UUID member);
 

@@ -7,6 +7,7 @@ import dev.dispatch.engine.store.membership.LocalMember.Peer;
 import dev.dispatch.engine.store.tables.HeartbeatTimes;
 import dev.dispatch.engine.store.tables.MemberList;
 import dev.dispatch.engine.time.Watchdog;
+import dev.dispatch.settings.StartRefusedException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -42,6 +43,12 @@ public final class MemberListPermits implements PermitSource {
      * seconds.
      */
     private static final Duration MAX_TAKEOVER_WAIT = Duration.ofSeconds(5);
+
+    /**
+     * How long a new instance may be kept out while the database answers. A deploy on a platform without a network
+     * between instances needs some minutes, because it stops the old instance only after draining its connections.
+     */
+    private static final Duration MAX_START_WAIT = Duration.ofMinutes(10);
 
     private static final Permit LEFT = Permit.denied("This instance has left its cluster");
     private static final Logger log = LoggerFactory.getLogger(MemberListPermits.class);
@@ -128,6 +135,25 @@ public final class MemberListPermits implements PermitSource {
     @Override
     public void subscribe(Runnable listener) {
         listeners.add(listener);
+    }
+
+    /**
+     * Whether a starting instance has its permit. Its wait must end, or it would take all workers at the next restart
+     * of the instances that keep it out, and lock those out in turn.
+     *
+     * @throws StartRefusedException if it has been kept out for too long
+     */
+    boolean admitsStart() {
+        Permit permit = permit();
+        if (permit.isDenied() && isKeptOut()) {
+            throw new StartRefusedException(
+                    "The start ends after %d minutes. %s".formatted(MAX_START_WAIT.toMinutes(), permit.reason()));
+        }
+        return permit.isGranted();
+    }
+
+    private synchronized boolean isKeptOut() {
+        return !hasActed && snapshot != null && snapshot.readAt() - snapshot.answersSince() >= MAX_START_WAIT.toNanos();
     }
 
     /** Denies the permit for good. */

@@ -128,7 +128,7 @@ public final class MemberListUpdater {
         report(read, side.proposal());
         // A caller-only instance could not run the workers of the instances that it would evict
         if (member.isLeaving()
-                || (member.isCallerOnly() && !side.hasHalf())
+                || (heartbeat.self.isCallerOnly() && !side.hasHalf())
                 || !side.unconfirmed().isEmpty()
                 || !isUnchangedFor(read, side.takeoverDelay(minimum))) {
             return false;
@@ -225,7 +225,7 @@ public final class MemberListUpdater {
      * only the epoch.
      */
     private boolean restore(MembershipSnapshot read, MemberList known) {
-        boolean mayOverwrite = (permits.permit().isGranted() && !member.isCallerOnly())
+        boolean mayOverwrite = (permits.permit().isGranted() && !heartbeat.self.isCallerOnly())
                 || read.livingOutside(known.processes()).isEmpty();
         if (!mayOverwrite && !isUnchangedFor(read, ClusterSide.MINORITY_DELAY)) {
             return false;

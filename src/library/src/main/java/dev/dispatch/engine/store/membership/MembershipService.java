@@ -15,7 +15,6 @@ import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.CrashCheck;
 import dev.dispatch.engine.store.membership.HazelcastMember.Pong;
 import dev.dispatch.engine.store.tables.HeartbeatTimes;
-import dev.dispatch.engine.store.tables.InstanceTable;
 import dev.dispatch.engine.store.tables.InstanceTable.InstanceRow;
 import dev.dispatch.engine.time.Loop;
 import dev.dispatch.settings.DispatchProperties;
@@ -77,16 +76,11 @@ public final class MembershipService implements InstanceDirectory {
 
     private volatile boolean isStopped;
 
-    /**
-     * Begins the heartbeat.
-     *
-     * @param kinds no other cluster may keep one of these in the same store
-     */
-    public MembershipService(
-            InstanceTable table, DispatchProperties properties, Set<String> kinds, TaskFailures failures) {
+    /** Begins the heartbeat. */
+    public MembershipService(Heartbeat heartbeat, DispatchProperties properties, TaskFailures failures) {
         ErrorHandler handler = failures.of("quorum"); // dashboards may use this tag
         settings = properties.cluster();
-        heartbeat = Heartbeat.inThisProcess(settings.name(), kinds, table);
+        this.heartbeat = heartbeat;
         long retryMillis = HeartbeatTimes.INTERVAL.toMillis();
         heartbeatLoop = new Loop("membership-heartbeat", this::beat, retryMillis, handler);
         permitLoop = new Loop(
@@ -223,11 +217,13 @@ public final class MembershipService implements InstanceDirectory {
     /**
      * Waits until this instance may act, and returns false after the timeout. It does not wait for a database that has
      * never answered, so that the application can start during an outage.
+     *
+     * @throws StartRefusedException if living instances have kept this one out for some minutes
      */
     public boolean awaitPermit(Duration timeout) {
-        PermitSource started = Objects.requireNonNull(permits);
+        MemberListPermits started = Objects.requireNonNull(permits);
         return await(
-                () -> started.permit().isGranted() || (heartbeat.failedAt().isPresent() && heartbeat.secret() == null),
+                () -> started.admitsStart() || (heartbeat.failedAt().isPresent() && heartbeat.secret() == null),
                 timeout);
     }
 

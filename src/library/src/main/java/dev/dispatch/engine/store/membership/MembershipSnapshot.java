@@ -61,6 +61,13 @@ record MembershipSnapshot(
         return row != null && row.hasOtherProtocol();
     }
 
+    /** Whether the rows of all these processes show that they never hold workers. */
+    boolean areCallers(Set<UUID> processes) {
+        return processes.stream()
+                .map(rows::get)
+                .allMatch(row -> row != null && row.identity().isCallerOnly());
+    }
+
     /** The listed processes that may be alive, and are not among these. */
     List<UUID> livingOutside(Set<UUID> processes) {
         return list.processes().stream()

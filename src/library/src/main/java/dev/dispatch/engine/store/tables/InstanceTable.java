@@ -35,10 +35,11 @@ public class InstanceTable {
     /** Begins the column {@code kinds} of a stopping instance. */
     private static final String STOPPING = "\n\n";
 
-    /** Begins the last line of the column {@code kinds}, which has the protocol. No kind has a space in its name. */
-    private static final String PROTOCOL = "protocol ";
+    /** The last line of the column {@code kinds}. No kind has a space in its name. */
+    private static final String OWN_PROTOCOL = "\nprotocol " + MemberConfig.PROTOCOL;
 
-    private static final String OWN_PROTOCOL = "\n" + PROTOCOL + MemberConfig.PROTOCOL;
+    /** The line before the protocol, if the instance never holds workers. */
+    private static final String CALLER_ONLY = "\ncaller only";
 
     /**
      * The row of a cluster.
@@ -57,9 +58,16 @@ public class InstanceTable {
      *
      * @param pidNamespace within which {@code pid} is valid on the host, such as a container; empty if the system has
      *     none
+     * @param isCallerOnly whether it never holds workers; false in the row of an instance with another protocol
      */
     public record Identity(
-            UUID process, String cluster, Set<String> kinds, String host, String pidNamespace, long pid) {}
+            UUID process,
+            String cluster,
+            Set<String> kinds,
+            String host,
+            String pidNamespace,
+            long pid,
+            boolean isCallerOnly) {}
 
     /**
      * The row of an instance. Times are epoch milliseconds of the database.
@@ -153,7 +161,9 @@ public class InstanceTable {
     }
 
     private static String kindsColumn(Identity self) {
-        return self.kinds().stream().map(kind -> "\n" + kind).collect(Collectors.joining()) + OWN_PROTOCOL;
+        return self.kinds().stream().map(kind -> "\n" + kind).collect(Collectors.joining())
+                + (self.isCallerOnly() ? CALLER_ONLY : "")
+                + OWN_PROTOCOL;
     }
 
     /** Reads all three tables, on PostgreSQL in one round trip. */
@@ -189,11 +199,12 @@ public class InstanceTable {
                 UUID.fromString(row.getString("process")),
                 row.getString("cluster_name"),
                 kinds.lines()
-                        .filter(line -> !line.isEmpty() && !line.startsWith(PROTOCOL))
+                        .filter(line -> !line.isEmpty() && !line.contains(" "))
                         .collect(Collectors.toSet()),
                 row.getString("host"),
                 Objects.requireNonNullElse(row.getString("pid_namespace"), ""),
-                row.getLong("pid"));
+                row.getLong("pid"),
+                kinds.endsWith(CALLER_ONLY + OWN_PROTOCOL));
         String address = row.getString("address");
         return new InstanceRow(
                 identity,

@@ -23,7 +23,8 @@ class DeadInstanceDetectorTests {
 
     /** Times are in seconds. */
     private static InstanceRow row(String host, long pid, String address, int startedAt, int seenAt) {
-        Identity identity = new Identity(new UUID(host.hashCode(), startedAt), "cluster", Set.of(), host, "", pid);
+        Identity identity =
+                new Identity(new UUID(host.hashCode(), startedAt), "cluster", Set.of(), host, "", pid, false);
         return new InstanceRow(
                 identity, new InetSocketAddress(address, 5701), startedAt * 1_000L, seenAt * 1_000L, false, false);
     }

@@ -2,11 +2,14 @@ package dev.dispatch.engine.store.membership;
 
 import static dev.dispatch.engine.store.membership.ScriptedCluster.together;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.store.membership.ScriptedCluster.Node;
+import dev.dispatch.settings.StartRefusedException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -382,8 +385,7 @@ class MemberListTests {
     void callerOnlyInstanceEvictsAnInstanceWithWorkersOnlyWhenThatIsDead() {
         try (ScriptedCluster own = new ScriptedCluster()) {
             Node worker = own.start();
-            Node caller = own.start();
-            caller.isCallerOnly = true;
+            Node caller = own.startCaller("shop");
             ScriptedCluster.together(worker, caller);
             own.run(5_000);
             assertThat(own.listed()).containsExactly(worker, caller);
@@ -396,5 +398,83 @@ class MemberListTests {
             own.run(20_000);
             assertThat(own.listed()).containsExactly(caller);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shop", "renamed"})
+    void callerThatWasAloneKeepsNoWorkersFromRunning(String name) {
+        Node caller = cluster.startCaller(name);
+        cluster.run(5_000);
+        assertThat(caller.acts()).isFalse();
+        stop(a, b, c);
+        cluster.run(2_000);
+        assertThat(caller.acts()).isTrue();
+
+        Node d = cluster.start();
+        Node e = cluster.start();
+        cluster.run(200);
+        assertThat(cluster.listed()).containsExactly(d);
+        cluster.run(30_000);
+        assertThat(cluster.listed()).containsExactly(d);
+        assertThat(d.acts()).isTrue();
+        assertThat(e.acts()).isFalse();
+    }
+
+    @Test
+    void callerDoesNotEvictAnotherCaller() {
+        stop(a, b, c);
+        Node listed = cluster.startCaller("shop");
+        cluster.run(200);
+        cluster.startCaller("shop");
+        cluster.run(30_000);
+        assertThat(cluster.listed()).containsExactly(listed);
+    }
+
+    @Test
+    void callerProtectsAnInstanceThatLacksOnlyTheDatabase() {
+        stop(b, c);
+        Node caller = cluster.startCaller("shop");
+        together(a, caller);
+        cluster.run(2_000);
+        a.lacksDatabase = true;
+        cluster.start();
+        cluster.run(30_000);
+        assertThat(cluster.listed()).containsExactly(a, caller);
+    }
+
+    @Test
+    void callerClaimsNoKindForItsCluster() {
+        stop(a, b, c);
+        Node caller = cluster.startCaller("shop");
+        cluster.run(200);
+        Node older = cluster.start("renamed", "items");
+        older.heartbeat.beat(Set.of());
+        older.isFrozen = true;
+        cluster.run(100);
+        Node younger = cluster.start();
+        together(caller, younger);
+        cluster.run(1_000);
+        older.isFrozen = false;
+        cluster.run(2_000);
+        assertThat(List.of(older, younger)).filteredOn(Node::acts).containsExactly(older);
+    }
+
+    @Test
+    void startEndsAfterTenMinutesInWhichTheDatabaseAnswers() {
+        stop(b, c);
+        together(a);
+        Node d = cluster.start();
+        cluster.run(10_000);
+        d.lacksDatabase = true;
+        cluster.run(10_000);
+        d.lacksDatabase = false;
+        cluster.run(595_000);
+        assertThat(d.gate.admitsStart()).isFalse();
+
+        cluster.run(10_000);
+        assertThatExceptionOfType(StartRefusedException.class)
+                .isThrownBy(d.gate::admitsStart)
+                .withMessageContaining("lists host-0, which it cannot reach");
+        assertThat(a.gate.admitsStart()).isTrue();
     }
 }

@@ -51,7 +51,6 @@ final class ScriptedCluster implements AutoCloseable {
 
         boolean holdsData;
         boolean staysLite;
-        boolean isCallerOnly;
         boolean isFrozen;
         boolean lacksDatabase;
         boolean isLeaving;
@@ -59,9 +58,9 @@ final class ScriptedCluster implements AutoCloseable {
         int beats;
         long latencyMillis;
 
-        private Node(String cluster, Set<String> kinds) {
+        private Node(String cluster, Set<String> kinds, boolean isCallerOnly) {
             LongSupplier nanoTime = () -> TimeUnit.MILLISECONDS.toNanos(millis);
-            Identity identity = new Identity(process, cluster, kinds, "host-" + nodes.size(), "", 1);
+            Identity identity = new Identity(process, cluster, kinds, "host-" + nodes.size(), "", 1, isCallerOnly);
             heartbeat = new Heartbeat(identity, table, pid -> true, nanoTime);
             gate = new MemberListPermits(process, this, Duration.ofSeconds(5), true, nanoTime, () -> beatAt = 0);
             updater = new MemberListUpdater(heartbeat, gate, this, minimum, nanoTime);
@@ -93,7 +92,7 @@ final class ScriptedCluster implements AutoCloseable {
             if (millis >= beatAt) {
                 beat();
             }
-            holdsData |= acts() && !staysLite && !isCallerOnly;
+            holdsData |= acts() && !staysLite && !heartbeat.self.isCallerOnly();
         }
 
         @Override
@@ -107,11 +106,6 @@ final class ScriptedCluster implements AutoCloseable {
         @Override
         public boolean isLeaving() {
             return isLeaving;
-        }
-
-        @Override
-        public boolean isCallerOnly() {
-            return isCallerOnly;
         }
 
         @Override
@@ -149,7 +143,14 @@ final class ScriptedCluster implements AutoCloseable {
     }
 
     Node start(String cluster, String... kinds) {
-        Node node = new Node(cluster, Set.of(kinds));
+        return add(new Node(cluster, Set.of(kinds), false));
+    }
+
+    Node startCaller(String cluster) {
+        return add(new Node(cluster, Set.of("items"), true));
+    }
+
+    private Node add(Node node) {
         nodes.add(node);
         return node;
     }

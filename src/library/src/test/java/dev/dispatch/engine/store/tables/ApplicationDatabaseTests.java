@@ -262,7 +262,8 @@ class ApplicationDatabaseTests {
         HikariDataSource pool = stores.pool(url);
         save(stores.opened(pool), "Ada");
         HikariDataSource clerk = limited(database, url, "SELECT, INSERT, UPDATE, DELETE", "*");
-        InstanceTable.Identity self = new InstanceTable.Identity(new UUID(0, 1), "shop", Set.of(), "host", "", 1);
+        InstanceTable.Identity self =
+                new InstanceTable.Identity(new UUID(0, 1), "shop", Set.of(), "host", "", 1, false);
 
         for (String table : List.of("outbox", "workers", "messages", "keys")) {
             sql(url).execute("ALTER TABLE dispatch_%s MODIFY name VARCHAR(128) NOT NULL".formatted(table));

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 class BlockedStatementTests {
     private static final Duration SHORT = Duration.ofSeconds(2);
     private static final InstanceTable.Identity SELF =
-            new InstanceTable.Identity(new UUID(0, 1), "shop", Set.of("sites"), "host", "", 1);
+            new InstanceTable.Identity(new UUID(0, 1), "shop", Set.of("sites"), "host", "", 1, false);
     private static final String BLOCKED =
             "SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND (wait_event_type = 'Lock' OR wait_event = 'SyncRep')";
 

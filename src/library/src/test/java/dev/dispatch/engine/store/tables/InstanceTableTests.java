@@ -21,10 +21,10 @@ class InstanceTableTests {
 
     @ParameterizedTest
     @DatabaseSource
-    void rowKeepsABegunStopAndItsKinds(TestDatabase type, @TempDir Path folder) {
+    void rowKeepsABegunStopAndTheIdentity(TestDatabase type, @TempDir Path folder) {
         var database = stores.opened(TestDatabase.connect(type.create(folder))).database();
         InstanceTable table = new InstanceTable(new WorkerSchema(database, true));
-        Identity self = new Identity(UUID.randomUUID(), "shop", Set.of("mails", "orders"), "web-1", "", 1);
+        Identity self = new Identity(UUID.randomUUID(), "shop", Set.of("mails", "orders"), "web-1", "", 1, true);
         table.beat(self, null);
         assertThat(table.read().instances()).singleElement().returns(false, InstanceRow::isStopping);
 

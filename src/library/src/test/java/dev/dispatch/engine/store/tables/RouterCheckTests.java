@@ -62,7 +62,7 @@ class RouterCheckTests {
         Database store = stores.opened(connect(url)).database();
         UUID process = UUID.randomUUID();
         new InstanceTable(new WorkerSchema(store, true))
-                .beat(new InstanceTable.Identity(process, "shop", Set.of(), "web-1", "", 1), null);
+                .beat(new InstanceTable.Identity(process, "shop", Set.of(), "web-1", "", 1, false), null);
         sql(url).update("UPDATE dispatch_instances SET seen_at = seen_at - 60000");
         Long seenAt = sql(url).queryForObject("SELECT seen_at FROM dispatch_instances", Long.class);
         StoreReader reader = mock();
@@ -83,7 +83,7 @@ class RouterCheckTests {
         UUID process = UUID.randomUUID();
         for (Database each : List.of(stores.opened(connect(other)).database(), store)) {
             new InstanceTable(new WorkerSchema(each, true))
-                    .beat(new InstanceTable.Identity(process, "shop", Set.of(), "web-1", "", 1), null);
+                    .beat(new InstanceTable.Identity(process, "shop", Set.of(), "web-1", "", 1, false), null);
         }
         RouterCheck check = new RouterCheck(
                 store,
