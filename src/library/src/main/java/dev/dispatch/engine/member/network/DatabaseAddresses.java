@@ -29,27 +29,25 @@ final class DatabaseAddresses extends TcpIpConfig {
     }
 
     /**
-     * The address of this machine that leads to the database. A database on loopback is either that of a developer, or
-     * a proxy beside one of several instances. The first of these instances has no row to learn from, so a container
-     * counts as a sign of others, too. A link-local address is the last resort.
+     * The address of this machine that leads to the database, or else to the other instances, or else to the default
+     * route. A link-local address is the last resort.
+     *
+     * <p>It is loopback only if the database is known to be on this machine, and there is no sign of other hosts. A
+     * database on loopback is either that of a developer, or a proxy beside one of several instances. The first of
+     * these instances has no row to learn from, so a container counts as a sign of others, too.
      */
     InetAddress ownAddress(boolean inContainer, Function<List<String>, Optional<InetAddress>> addressTowards) {
         List<String> servers = directory.databaseHosts();
-        Optional<InetAddress> towardsDatabase =
-                addressTowards.apply(servers).filter(address -> !address.isLoopbackAddress());
-        if (towardsDatabase.isPresent() && !towardsDatabase.get().isLinkLocalAddress()) {
-            return towardsDatabase.get();
-        }
-        boolean expectsOtherHosts =
-                towardsDatabase.isPresent() || directory.hasOtherHosts() || (inContainer && !servers.isEmpty());
-        if (!expectsOtherHosts) {
+        Optional<InetAddress> towardsDatabase = addressTowards.apply(servers);
+        boolean isOnLoopback =
+                towardsDatabase.filter(InetAddress::isLoopbackAddress).isPresent();
+        if (!directory.hasOtherHosts() && (servers.isEmpty() || (isOnLoopback && !inContainer))) {
             return InetAddress.getLoopbackAddress();
         }
         Stream<List<String>> targets = Stream.concat(
                 Stream.of(getMembers().stream().map(MemberAddresses::host).toList()),
                 MemberNetwork.DEFAULT_ROUTE_TARGETS.stream().map(List::of));
         return Stream.concat(towardsDatabase.stream(), targets.flatMap(hosts -> addressTowards.apply(hosts).stream()))
-                .filter(address -> !address.isLoopbackAddress())
                 .min(MemberNetwork.WIDEST_SCOPE_FIRST)
                 .orElse(InetAddress.getLoopbackAddress());
     }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Configures where a member listens, and how it discovers the others. */
 public final class MemberNetwork {
     /** Addresses that belong to nobody (RFC 5737, RFC 3849), so their routes are the default routes. */
-    static final List<String> DEFAULT_ROUTE_TARGETS = List.of("192.0.2.1", "2001:db8::1");
+    public static final List<String> DEFAULT_ROUTE_TARGETS = List.of("192.0.2.1", "2001:db8::1");
 
     /**
      * Orders addresses by how far they reach. A link-local address ends at the next router: on EKS with IPv6, each pod

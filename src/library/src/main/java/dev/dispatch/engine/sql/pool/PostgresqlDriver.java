@@ -74,8 +74,6 @@ final class PostgresqlDriver {
         PGProperty.CONNECT_TIMEOUT.set(defaults, (int) CONNECT_TIMEOUT.toSeconds());
         PGProperty.SOCKET_TIMEOUT.set(defaults, (int) SOCKET_TIMEOUT.toSeconds());
         PGProperty.TCP_KEEP_ALIVE.set(defaults, true);
-        // For several hosts that the URL does not list, such as those of a service file
-        PGProperty.TARGET_SERVER_TYPE.set(defaults, "preferPrimary");
         // A pooler such as PgBouncer gives each transaction another session, without the prepared statements
         PGProperty.PREPARE_THRESHOLD.set(defaults, 0);
         return defaults;

@@ -13,26 +13,22 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import org.postgresql.Driver;
 import org.springframework.jdbc.support.JdbcUtils;
 
 /**
  * Finds the primary among the hosts of a PostgreSQL URL, with a separate attempt for each host. The driver itself
- * shares one timeout among all hosts, so a host that drops packets leaves no time for the next one. Needs no class of
- * the driver. Thread-safe.
+ * shares one timeout among all hosts, so a host that drops packets leaves no time for the next one. Only a URL of
+ * PostgreSQL needs the driver. Thread-safe.
  *
  * <p>The pool of an application needs {@code loadBalanceHosts} in its URL. Otherwise it would spend its whole timeout
  * on a dead host.
  *
  * <p>The store uses only the primary, because a standby looks like a restored database.
  */
-final class PostgresqlHosts {
-    private static final Pattern SEVERAL_HOSTS = Pattern.compile("jdbc:postgresql://([^/?]+,[^/?]+)/");
-    private static final Pattern HOST_AND_PORT = Pattern.compile("(.*):(\\d+)");
-
+public final class PostgresqlHosts {
     /** Opens a connection by a driver. */
     interface Connector {
         Connection connect(String url) throws SQLException;
@@ -56,21 +52,19 @@ final class PostgresqlHosts {
      * @throws SQLException if no host gives a connection
      */
     Connection connect(String url, Connector driver) throws SQLException {
-        Matcher several = SEVERAL_HOSTS.matcher(url);
-        if (!several.lookingAt()) {
+        List<String> hosts = values(url, "PGHOST");
+        if (hosts.size() < 2) {
             return driver.connect(url);
         }
-        List<String> urls = Stream.of(several.group(1).split(",", -1))
-                .map(host -> onlyTo(host, url))
-                .toList();
+        List<String> ports = values(url, "PGPORT");
         Connection found = null;
         List<SQLException> failures = new ArrayList<>();
         int first = latest.get();
-        for (int step = 0; step < urls.size(); step++) {
-            int index = (first + step) % urls.size();
+        for (int step = 0; step < hosts.size(); step++) {
+            int index = (first + step) % hosts.size();
             Connection connection = null;
             try {
-                connection = driver.connect(urls.get(index));
+                connection = driver.connect(onlyTo(hosts.get(index), ports.get(index), url));
                 boolean isPrimary = acceptsWrites(connection);
                 JdbcUtils.closeConnection(found);
                 found = connection;
@@ -102,19 +96,22 @@ final class PostgresqlHosts {
         return outage;
     }
 
+    /** The hosts that the driver reads in a URL, even if this class has narrowed it. Empty for another database. */
+    public static List<String> allIn(String url) {
+        return values(url.replaceFirst("[?&]PGHOST=[^&]*&PGPORT=\\d+$", ""), "PGHOST");
+    }
+
+    private static List<String> values(String url, String property) {
+        Properties parsed = url.startsWith("jdbc:postgresql:") ? Driver.parseURL(url, null) : null;
+        return parsed == null ? List.of() : List.of(parsed.getProperty(property).split(","));
+    }
+
     /**
      * These parameters override the hosts of a URL. The hosts stay in it, because an instance chooses its own address
-     * by all of them.
+     * by {@linkplain #allIn all} of them.
      */
-    private static String onlyTo(String host, String url) {
-        Matcher parts = HOST_AND_PORT.matcher(host);
-        boolean hasPort = parts.matches();
-        return "%s%sPGHOST=%s&PGPORT=%s"
-                .formatted(
-                        url,
-                        url.contains("?") ? "&" : "?",
-                        URLEncoder.encode(hasPort ? parts.group(1) : host, UTF_8),
-                        hasPort ? parts.group(2) : "5432");
+    private static String onlyTo(String host, String port, String url) {
+        return url + (url.contains("?") ? "&" : "?") + "PGHOST=" + URLEncoder.encode(host, UTF_8) + "&PGPORT=" + port;
     }
 
     private static boolean acceptsWrites(Connection connection) throws SQLException {

@@ -2,9 +2,11 @@ package dev.dispatch.engine.store.tables;
 
 import dev.dispatch.engine.member.MemberConfig;
 import dev.dispatch.engine.member.network.MemberAddresses;
+import dev.dispatch.engine.member.network.MemberNetwork;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.StatementPipeline;
 import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.sql.pool.PostgresqlHosts;
 import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -30,7 +32,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
  */
 public class InstanceTable {
 
-    private static final Pattern SERVERS = Pattern.compile("//(?:[^/?;]*@)?([^/?;]+)");
+    /** The servers in any other URL than one of PostgreSQL. No other driver tells all of them by the API of JDBC. */
+    private static final Pattern SERVERS = Pattern.compile("jdbc:(?!sqlite:|h2:file:)[^/]*://(?:[^/?;]*@)?([^/?;]*)");
 
     /** Begins the column {@code kinds} of a stopping instance. */
     private static final String STOPPING = "\n\n";
@@ -292,18 +295,23 @@ public class InstanceTable {
         return database.place;
     }
 
-    /** The servers in the URL of the database. */
+    /** The servers of the database; empty if it is embedded. The default routes stand for a server without a name. */
     public List<String> hosts() {
         return hosts(database.query(jdbc -> String.valueOf(
                 jdbc.execute((Connection open) -> open.getMetaData().getURL()))));
     }
 
     static List<String> hosts(String url) {
+        List<String> hosts = new ArrayList<>(PostgresqlHosts.allIn(url));
         Matcher servers = SERVERS.matcher(url);
-        return !servers.find()
-                ? List.of()
-                : Stream.of(servers.group(1).split(","))
-                        .map(server -> MemberAddresses.host(server.replaceAll("address=.*host=|\\).*", "")))
-                        .toList();
+        if (hosts.isEmpty() && servers.lookingAt()) {
+            for (String server : servers.group(1).split(",", -1)) {
+                hosts.add(MemberAddresses.host(server.replaceAll("address=.*host=|\\).*", "")));
+            }
+        }
+        if (!hosts.isEmpty() && RouterCheck.namesServerElsewhere(url)) {
+            hosts.addAll(MemberNetwork.DEFAULT_ROUTE_TARGETS);
+        }
+        return hosts;
     }
 }

@@ -33,13 +33,9 @@ public final class RouterCheck {
                     (Connection open) -> new Address(open.getMetaData().getURL(), open.getCatalog())));
         }
 
-        /**
-         * Whether both addresses differ at most in their schemas. In MySQL and MariaDB, the database is the schema. A
-         * URL without a host, or with a socket factory, names its server elsewhere.
-         */
+        /** Whether both addresses differ at most in their schemas. In MySQL and MariaDB, the database is the schema. */
         boolean isSameDatabaseAs(Address other) {
-            return !String.valueOf(url).matches("(?i).*(:///|socketFactory).*")
-                    && withoutSchema().equals(other.withoutSchema());
+            return !namesServerElsewhere(String.valueOf(url)) && withoutSchema().equals(other.withoutSchema());
         }
 
         private String withoutSchema() {
@@ -64,6 +60,11 @@ public final class RouterCheck {
         this.reader = reader;
         this.process = process;
         this.lastHeartbeat = lastHeartbeat;
+    }
+
+    /** Whether a URL has no host, or a socket factory, which may ignore the host. Cloud SQL uses both. */
+    static boolean namesServerElsewhere(String url) {
+        return url.matches("(?i).*(:///|socketFactory).*");
     }
 
     public static boolean isRouter(DataSource bean) {

@@ -117,6 +117,7 @@ class DatabaseDiscoveryTests {
             127.0.0.1  |          | true        | false     | 10.0.0.2
             127.0.0.1  | 10.9.0.3 | true        | false     | 10.9.0.2
                        |          | false       | true      | 127.0.0.1
+            unresolved |          | false       | false     | 10.0.0.2
             """)
     void memberListensTowardsTheDatabaseOrTheOthers(
             @Nullable String database, @Nullable String row, boolean hasOtherHosts, boolean inContainer, String own) {
@@ -129,6 +130,7 @@ class DatabaseDiscoveryTests {
         InetAddress chosen = addresses.ownAddress(
                 inContainer,
                 targets -> targets.stream()
+                        .filter(target -> !target.equals("unresolved"))
                         .findFirst()
                         .map(target -> target.startsWith("127.")
                                 ? target

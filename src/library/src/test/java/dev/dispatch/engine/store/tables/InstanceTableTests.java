@@ -47,9 +47,19 @@ class InstanceTableTests {
                 "jdbc:postgresql://a,[::1]:5433/shop | a [::1]",
                 "jdbc:mysql://user:secret@10.0.0.7/shop | 10.0.0.7",
                 "jdbc:mariadb://address=(host=db)(port=3307)(type=primary)/shop | db",
+                "jdbc:postgresql:shop | localhost",
+                "jdbc:postgresql:shop?host=db | db",
+                "jdbc:postgresql://a,b/shop?PGHOST=b&PGPORT=5432 | a b",
+                "jdbc:postgresql:///shop?cloudSqlInstance=p:r:i | 192.0.2.1 2001:db8::1",
+                "jdbc:mysql:///shop?cloudSqlInstance=p:r:i | 192.0.2.1 2001:db8::1",
+                "jdbc:mysql://localhost/shop?socketFactory=Cloud | localhost 192.0.2.1 2001:db8::1",
+                "jdbc:mysql:loadbalance://a:3306,b/shop | a b",
+                "jdbc:h2:tcp://db/./shop;NETWORK_TIMEOUT=30000 | db",
+                "jdbc:h2:file:///data/shop | ''",
+                "jdbc:sqlite:file:///data/shop.db | ''",
                 "jdbc:sqlite:data/shop.db | ''"
             })
     void serversAreReadFromTheUrl(String url, String hosts) {
-        assertThat(String.join(" ", InstanceTable.hosts(url))).isEqualTo(hosts);
+        assertThat(String.join(" ", InstanceTable.hosts(url)).strip()).isEqualTo(hosts);
     }
 }

@@ -11,6 +11,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.sql.pool.ApplicationDatabase;
 import dev.dispatch.engine.sql.pool.ConnectionPool;
+import dev.dispatch.engine.sql.pool.PostgresqlHosts;
 import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.testing.DatabaseSource;
@@ -106,7 +107,7 @@ public class SeveralHostsTests {
 
             try (Connection next = store.getConnection()) {
                 assertThat(DistantSockets.CREATED).hasValue(1);
-                assertThat(InstanceTable.hosts(next.getMetaData().getURL())).hasSize(2);
+                assertThat(PostgresqlHosts.allIn(next.getMetaData().getURL())).hasSize(2);
             }
         }
     }
