@@ -2,6 +2,7 @@ package dev.dispatch.engine.metrics;
 
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.core.IndeterminateOperationStateException;
+import com.hazelcast.core.LocalMemberResetException;
 import com.hazelcast.core.OperationTimeoutException;
 import com.hazelcast.partition.NoDataMemberInClusterException;
 import com.hazelcast.spi.exception.RetryableException;
@@ -14,8 +15,8 @@ import org.springframework.util.ErrorHandler;
 /**
  * Logs and counts what background tasks throw, {@link Error}s included. No task may end because of it. Thread-safe.
  *
- * <p>If a member leaves or does not answer, or if a shutdown interrupts the task, the failure is expected and logged at
- * debug level.
+ * <p>A failure is expected, and logged at debug level, if a member leaves or does not answer, if this member is reset
+ * after an eviction, or if a shutdown interrupts the task.
  */
 public record TaskFailures(Meters meters) {
     private static final Logger log = LoggerFactory.getLogger(TaskFailures.class);
@@ -43,6 +44,7 @@ public record TaskFailures(Meters meters) {
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         return cause instanceof HazelcastInstanceNotActiveException
                 || cause instanceof IndeterminateOperationStateException
+                || cause instanceof LocalMemberResetException
                 || cause instanceof OperationTimeoutException
                 || cause instanceof NoDataMemberInClusterException
                 || cause instanceof TimeoutException
