@@ -22,8 +22,8 @@
  *
  * <h2>Memory</h2>
  *
- * <p>A large state can need more heap than its size: with the garbage collector G1, 600 KB can take 1 MB. Workers that
- * do not fit at a start wait in the store. Meanwhile, you cannot use those workers, or list their kind.
+ * <p>A state or message of 128 KB or more counts double, because the garbage collector can waste that much. Workers
+ * that do not fit at a start wait in the store. Meanwhile, you cannot use those workers, or list their kind.
  *
  * <h2>Spring</h2>
  *

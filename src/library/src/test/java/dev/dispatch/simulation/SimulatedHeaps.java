@@ -38,7 +38,7 @@ final class SimulatedHeaps {
             SimulatedMember owner = view.owner(key);
             WorkerRoster roster = owner == null ? null : owner.replicas[key].roster();
             if (roster != null) {
-                rosters.put(new RosterId(SimulatedWorkers.KIND, key), roster.bytes(length -> 0));
+                rosters.put(new RosterId(SimulatedWorkers.KIND, key), roster.bytes());
             }
         }
         List<HeapUsage.Heap> heaps = view.dataMembers().stream()

@@ -1,6 +1,5 @@
 package dev.dispatch.engine.call;
 
-import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.NewWorker;
@@ -64,7 +63,7 @@ abstract class DeferredChanges<S> implements OnCommit<S> {
         Message encoded = workers.encoder.newMessage(name, message, now, null);
         // The instance that applies the row may lack the bean, so the row carries the initial state
         NewWorker initial = workers.encoder.initialWorker(encoded.name(), now);
-        workers.rosters.reserve(HeapRegions.bytesOf(encoded));
+        workers.rosters.reserve(encoded.heapBytes());
         submit(row(OutboxRow.Operation.SEND, name, initial, encoded), () -> workers.forward(encoded, initial));
     }
 

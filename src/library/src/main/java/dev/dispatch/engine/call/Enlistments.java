@@ -1,12 +1,12 @@
 package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.call.WorkerEncoder.CheckedWorker;
-import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.cluster.protocol.RosterCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
+import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.worker.InsufficientMemoryException;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ record Enlistments<S>(WorkerEncoder<S> encoder, KindConnection<S> rosters, Insta
         try {
             for (Map.Entry<String, S> entry : states.entrySet()) {
                 CheckedWorker worker = encoder.check(entry.getKey(), entry.getValue());
-                long size = HeapRegions.bytesOfWorker(worker.name(), worker.state());
+                long size = RosterBytes.ofWorker(worker.name(), worker.state());
                 bytes += size;
                 if (bytes / CHUNK_BYTES == keptChunks + 1 && KEPT_CHUNKS.tryAcquire()) {
                     keptChunks++;
@@ -111,7 +111,7 @@ record Enlistments<S>(WorkerEncoder<S> encoder, KindConnection<S> rosters, Insta
 
     /** Throws an {@link InsufficientMemoryException} unless this worker fits into the heaps of the cluster. */
     void reserve(NewWorker worker) {
-        reserve(List.of(worker.name()), HeapRegions.bytesOf(worker));
+        reserve(List.of(worker.name()), worker.heapBytes());
     }
 
     /**

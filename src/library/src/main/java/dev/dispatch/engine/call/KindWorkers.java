@@ -1,7 +1,6 @@
 package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.call.watch.Watches;
-import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.cluster.protocol.MessageCommand;
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
@@ -178,7 +177,7 @@ public class KindWorkers<S> implements Workers<S> {
      * Otherwise the message creates the worker with the state from {@code Receiver.initial}.
      */
     private void deliver(Message message) {
-        rosters.reserve(HeapRegions.bytesOf(message));
+        rosters.reserve(message.heapBytes());
         KeyCheck key =
                 KeyCheck.notFound(clock.millis() - kind.settings().keepEnded().toMillis());
         SendResult result = offer(message, null, key);
@@ -202,7 +201,7 @@ public class KindWorkers<S> implements Workers<S> {
                         "There is no worker '%s' in %s; enlist it first, or let Receiver.initial return its state"
                                 .formatted(message.name(), kind.name()));
             }
-            rosters.reserve(HeapRegions.bytesOf(initial));
+            rosters.reserve(initial.heapBytes());
             result = offer(message, initial, key);
         }
         if (result == SendResult.FULL) {

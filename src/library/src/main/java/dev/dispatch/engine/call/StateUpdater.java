@@ -1,8 +1,8 @@
 package dev.dispatch.engine.call;
 
-import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.CommandHandler;
+import dev.dispatch.engine.model.roster.ArrayBytes;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
@@ -105,7 +105,7 @@ final class StateUpdater<S> {
     }
 
     private CommandHandler.UpdateResult replace(WorkerSnapshot worker, WorkerCommand.UpdateWorker update) {
-        rosters.reserve(HeapRegions.growth(WorkerEntry.of(worker).state(), update.state()));
+        rosters.reserve(ArrayBytes.growth(WorkerEntry.of(worker).state(), update.state()));
         return CommandHandler.UpdateResult.values()[rosters.change(worker.name(), update)];
     }
 

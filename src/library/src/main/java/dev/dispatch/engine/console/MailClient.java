@@ -2,7 +2,6 @@ package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.cluster.RosterClient;
-import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.console.MailQueries.Head;
 import dev.dispatch.engine.console.MailQueries.Latest;
@@ -15,6 +14,7 @@ import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.query.MessageSelection;
 import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.query.SearchText;
+import dev.dispatch.engine.model.roster.ArrayBytes;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.Collection;
@@ -171,18 +171,17 @@ record MailClient(
         rosters.reserve(Math.max(
                 0,
                 messages.stream()
-                                .mapToLong(each -> HeapRegions.bytesOf(each.body()))
+                                .mapToLong(each -> ArrayBytes.of(each.body().length))
                                 .sum()
                         - letters.stream()
-                                .mapToLong(each ->
-                                        HeapRegions.bytesOf(each.message().body()))
+                                .mapToLong(each -> ArrayBytes.of(each.message().body().length))
                                 .sum()));
         List<NewWorker> created = rosters.query(Set.of(key), new MailQueries.FindRecipients(batch)).values().stream()
                 .flatMap(part -> part.all().stream())
                 .filter(each -> !each.hasWorker())
                 .flatMap(each -> initial.apply(each.name()).stream())
                 .toList();
-        created.forEach(worker -> rosters.reserve(HeapRegions.bytesOf(worker)));
+        created.forEach(worker -> rosters.reserve(worker.heapBytes()));
         return rosters.change(Map.of(
                 key, new MailCommand.Retry(UUID.randomUUID(), messages, created, limit, System.currentTimeMillis())));
     }

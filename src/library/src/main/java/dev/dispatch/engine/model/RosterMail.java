@@ -29,7 +29,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -740,17 +739,15 @@ public final class RosterMail {
         unreported.addAll(snapshot.unreported());
     }
 
-    long heapBytes(IntToLongFunction padding) {
+    long heapBytes() {
         Stream<? extends MailChange> pending = changes.hasStore()
                 ? changes.log().mail().changes().stream().map(UnsavedMail.Change::item)
                 : followUps.all();
         long pendingBytes = pending.mapToLong(change -> CHANGE_BYTES
-                        + (change instanceof FollowUp followUp
-                                ? followUp.row().heapBytes() + followUp.row().padding(padding)
-                                : 0))
+                        + (change instanceof FollowUp followUp ? followUp.row().heapBytes() : 0))
                 .sum();
-        return mailboxes.heapBytes(padding)
-                + replies.heapBytes(padding)
+        return mailboxes.heapBytes()
+                + replies.heapBytes()
                 + keys.heapBytes()
                 + followUps.receipts().heapBytes()
                 + pendingBytes;

@@ -11,14 +11,12 @@ import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.model.value.TurnResult;
-import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Failure;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
-import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -136,15 +134,6 @@ final class RosterStatistics {
                 .mapToObj(workers::entryIfUnpacked)
                 .filter(entry -> entry == null || !entry.isFailing())
                 .count();
-    }
-
-    /** Adds up the padding of the states that {@link #count} includes. */
-    long padding(IntToLongFunction ofArray) {
-        return workers.counts().largeStates.sum(ofArray)
-                + recentlyEnded().stream()
-                        .mapToLong(ended ->
-                                ofArray.applyAsLong(WorkerEntry.of(ended).state().length))
-                        .sum();
     }
 
     /** Fills these empty statistics from the two sides of a split. */

@@ -16,7 +16,6 @@ import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RejectedWorker;
 import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
-import dev.dispatch.engine.model.value.WorkerEntry;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -26,7 +25,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -491,12 +489,11 @@ public final class SaveLog {
     }
 
     /** The heap for the workers that have ended, and that only this log still keeps. */
-    long bytesOfEnded(IntToLongFunction padding) {
+    long bytesOfEnded() {
         return Stream.concat(queued.values().stream(), rejected.values().stream())
                 .map(Change::ended)
                 .filter(Objects::nonNull)
-                .mapToLong(ended -> RosterBytes.ofEnded(ended)
-                        + padding.applyAsLong(WorkerEntry.of(ended).state().length))
+                .mapToLong(RosterBytes::ofEnded)
                 .sum();
     }
 

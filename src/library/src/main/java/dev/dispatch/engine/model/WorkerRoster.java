@@ -26,7 +26,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -345,17 +344,15 @@ public final class WorkerRoster {
     // Statistics
 
     public RosterCount count() {
-        return statistics.count(mailOperations().count(), bookkeepingBytes() + mail.heapBytes(length -> 0));
+        return statistics.count(mailOperations().count(), bookkeepingBytes() + mail.heapBytes());
     }
 
-    /** Estimates the heap of this replica. {@code padding} gives the heap that an array of some length wastes. */
-    public RosterBytes bytes(IntToLongFunction padding) {
-        long dead = workers.mailboxes.deadLetterBytes(padding);
-        long ended = changes.hasStore() ? saveLog().bytesOfEnded(padding) : 0;
+    /** Estimates the heap of this replica. */
+    public RosterBytes bytes() {
+        long dead = workers.mailboxes.deadLetterBytes();
+        long ended = changes.hasStore() ? saveLog().bytesOfEnded() : 0;
         return new RosterBytes(
-                statistics.count(MailCount.NONE, bookkeepingBytes() + ended).bytes() + statistics.padding(padding),
-                mail.heapBytes(padding) - dead,
-                dead);
+                statistics.count(MailCount.NONE, bookkeepingBytes() + ended).bytes(), mail.heapBytes() - dead, dead);
     }
 
     /** Estimates the heap for the tombstones and the processed commands. */

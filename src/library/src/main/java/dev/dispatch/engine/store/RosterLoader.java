@@ -3,7 +3,6 @@ package dev.dispatch.engine.store;
 import dev.dispatch.engine.cluster.heap.HeapBudget;
 import dev.dispatch.engine.cluster.heap.HeapLimit;
 import dev.dispatch.engine.cluster.heap.HeapUsage;
-import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.roster.RosterId;
@@ -102,8 +101,7 @@ final class RosterLoader {
         Map<RosterId, Long> bytes = new HashMap<>();
         try {
             table.fill(empty, clock.millis(), filled -> {
-                unfinished.forEach((id, roster) ->
-                        bytes.put(id, roster.bytes(HeapRegions::padding).total()));
+                unfinished.forEach((id, roster) -> bytes.put(id, roster.bytes().total()));
                 if (bytes.values().stream().mapToLong(Long::longValue).sum() > plan.maxBytes()) {
                     setTight(true);
                     throw new CancellationException();

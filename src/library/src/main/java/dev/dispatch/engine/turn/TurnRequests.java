@@ -1,6 +1,5 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.model.value.OutboxRow;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,7 +53,7 @@ final class TurnRequests {
                             .formatted(MAX_FOLLOW_UPS, MAX_FOLLOW_UP_BYTES >> 20));
         }
         followUps.add(row);
-        BYTES_IN_PROCESS.add(HeapRegions.bytesOf(row));
+        BYTES_IN_PROCESS.add(row.heapBytes());
         followUpBytes = bytes;
     }
 
@@ -67,7 +66,7 @@ final class TurnRequests {
 
     private void release(List<OutboxRow> rows) {
         if (!isClosed) {
-            rows.forEach(row -> BYTES_IN_PROCESS.add(-HeapRegions.bytesOf(row)));
+            rows.forEach(row -> BYTES_IN_PROCESS.add(-row.heapBytes()));
         }
     }
 

@@ -136,7 +136,7 @@ class RosterCountTests {
 
     private RosterCount scan() {
         List<WorkerEntry> entries = List.of(roster.extras().entries());
-        long bytes = roster.bookkeepingBytes() + roster.mail().heapBytes(length -> 0);
+        long bytes = roster.bookkeepingBytes() + roster.mail().heapBytes();
         for (WorkerSnapshot worker : roster.living()) {
             bytes += heapBytes(worker) + (WorkerEntry.of(worker).failure() == null ? 0 : RosterBytes.DETAIL_BYTES);
         }

@@ -572,13 +572,13 @@ class WorkerStoreTests {
     void endedWorkersFillTheHeapUntilTheyAreSaved() {
         review();
         enlist(FIRST, "w", 1_000);
-        long living = roster(FIRST).bytes(length -> 0).total();
+        long living = roster(FIRST).bytes().total();
 
         terminate(FIRST, "");
 
-        assertThat(roster(FIRST).bytes(length -> 0).total()).isGreaterThan(living);
+        assertThat(roster(FIRST).bytes().total()).isGreaterThan(living);
         review();
-        assertThat(roster(FIRST).bytes(length -> 0).total()).isLessThan(living / 2);
+        assertThat(roster(FIRST).bytes().total()).isLessThan(living / 2);
     }
 
     @Test

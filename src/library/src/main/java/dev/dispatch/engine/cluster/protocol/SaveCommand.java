@@ -53,7 +53,7 @@ public interface SaveCommand<R> extends EntryProcessor<Integer, WorkerRoster, @N
     record MeasureHeap() implements SaveCommand<RosterBytes>, ReadOnly {
         @Override
         public RosterBytes run(WorkerRoster roster) {
-            return roster.bytes(HeapRegions::padding);
+            return roster.bytes();
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.dispatch.engine.model.mailbox;
 
-import dev.dispatch.engine.model.roster.LargeArrays;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
@@ -14,7 +13,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.IntToLongFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,9 +36,6 @@ public final class Mailboxes {
 
     /** For each time of sending, the number of mailboxes whose first message has that time. */
     private final NavigableMap<Long, Integer> firstsBySentAt = new TreeMap<>();
-
-    private final LargeArrays largeWaitingBodies = new LargeArrays();
-    private final LargeArrays largeDeadBodies = new LargeArrays();
 
     private long lastPosition;
 
@@ -94,10 +89,8 @@ public final class Mailboxes {
     private void count(Envelope envelope, int change) {
         if (envelope.isDead()) {
             deadBytes += change * envelope.heapBytes();
-            largeDeadBodies.count(envelope.message().body().length, change);
         } else {
             waitingBytes += change * envelope.heapBytes();
-            largeWaitingBodies.count(envelope.message().body().length, change);
             if (envelope.message().caller() != null) {
                 calls.merge(envelope.name(), change, Mailboxes::sumUnlessZero);
             }
@@ -209,12 +202,12 @@ public final class Mailboxes {
         return waiting.size();
     }
 
-    public long heapBytes(IntToLongFunction padding) {
-        return waitingBytes + largeWaitingBodies.sum(padding) + deadLetterBytes(padding);
+    public long heapBytes() {
+        return waitingBytes + deadBytes;
     }
 
     /** The part of {@link #heapBytes} that dead letters use. */
-    public long deadLetterBytes(IntToLongFunction padding) {
-        return deadBytes + largeDeadBodies.sum(padding);
+    public long deadLetterBytes() {
+        return deadBytes;
     }
 }

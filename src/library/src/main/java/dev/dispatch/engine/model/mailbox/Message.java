@@ -1,5 +1,6 @@
 package dev.dispatch.engine.model.mailbox;
 
+import dev.dispatch.engine.model.roster.ArrayBytes;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +36,7 @@ public record Message(
         return (long) FIXED_BYTES
                 + name.length()
                 + type.length()
-                + body.length
+                + ArrayBytes.of(body.length)
                 + (key == null ? 0 : key.length())
                 + (trace == null ? 0 : trace.length());
     }

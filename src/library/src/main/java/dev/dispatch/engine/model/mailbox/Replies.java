@@ -3,10 +3,8 @@ package dev.dispatch.engine.model.mailbox;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The recent replies of a roster, for callers that have missed theirs, such as in a failover. Not thread-safe. */
@@ -65,12 +63,7 @@ public final class Replies {
         return List.copyOf(byMessage.values());
     }
 
-    public long heapBytes(IntToLongFunction padding) {
-        return bytes
-                + byMessage.values().stream()
-                        .map(Reply::state)
-                        .filter(Objects::nonNull)
-                        .mapToLong(state -> padding.applyAsLong(state.length))
-                        .sum();
+    public long heapBytes() {
+        return bytes;
     }
 }

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.model.mailbox;
 
+import dev.dispatch.engine.model.roster.ArrayBytes;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,6 @@ public record Reply(
     }
 
     long heapBytes() {
-        return (long) FIXED_BYTES + (state == null ? failure.length() : state.length);
+        return (long) FIXED_BYTES + (state == null ? failure.length() : ArrayBytes.of(state.length));
     }
 }

@@ -1,13 +1,11 @@
 package dev.dispatch.engine.model.memory;
 
-import dev.dispatch.engine.model.roster.LargeArrays;
+import dev.dispatch.engine.model.roster.ArrayBytes;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import org.jspecify.annotations.Nullable;
 
 /** Running totals over the entries of a roster, so that metrics and the heap budget need no scan. */
 public final class EntryCounts {
-
-    public final LargeArrays largeStates = new LargeArrays();
 
     private int failing;
     private int paused;
@@ -26,8 +24,7 @@ public final class EntryCounts {
     }
 
     private void change(int sign, int stateLength, @Nullable WorkerEntry entry) {
-        contentBytes += (long) sign * stateLength;
-        largeStates.count(stateLength, sign);
+        contentBytes += sign * ArrayBytes.of(stateLength);
         if (entry == null) {
             return;
         }
@@ -57,7 +54,7 @@ public final class EntryCounts {
         return withFailure;
     }
 
-    /** The length of all states and all messages of failures. */
+    /** The heap for all states and all messages of failures. */
     public long contentBytes() {
         return contentBytes;
     }

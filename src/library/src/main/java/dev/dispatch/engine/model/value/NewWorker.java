@@ -16,4 +16,8 @@ public record NewWorker(
     public NewWorker(String name, byte[] state, Deadline next) {
         this(name, state, next, null);
     }
+
+    public long heapBytes() {
+        return RosterBytes.ofWorker(name, state);
+    }
 }

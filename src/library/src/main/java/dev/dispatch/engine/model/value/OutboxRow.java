@@ -3,7 +3,6 @@ package dev.dispatch.engine.model.value;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.roster.RosterId;
 import java.util.Optional;
-import java.util.function.IntToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,12 +32,6 @@ public record OutboxRow(
     public long heapBytes() {
         return (message == null ? 0 : message.heapBytes())
                 + RosterBytes.ofWorker(name, worker == null ? new byte[0] : worker.state());
-    }
-
-    /** Adds up the padding of the state and the body; see {@code WorkerRoster.bytes}. */
-    public long padding(IntToLongFunction ofArray) {
-        return (message == null ? 0 : ofArray.applyAsLong(message.body().length))
-                + (worker == null ? 0 : ofArray.applyAsLong(worker.state().length));
     }
 
     /** The methods of {@code OnCommit}. The names are stored. */

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.model.value;
 
 import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.roster.ArrayBytes;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 
 /**
@@ -19,7 +20,7 @@ public record RosterBytes(long workers, long messages, long deadLetters) {
 
     /** Estimates the heap for one replica of a worker. */
     public static long ofWorker(String name, byte[] state) {
-        return (long) WORKER_BYTES + name.length() + state.length;
+        return (long) WORKER_BYTES + name.length() + ArrayBytes.of(state.length);
     }
 
     public static long ofEnded(WorkerSnapshot ended) {

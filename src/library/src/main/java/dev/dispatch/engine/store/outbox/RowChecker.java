@@ -1,8 +1,8 @@
 package dev.dispatch.engine.store.outbox;
 
-import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
+import dev.dispatch.engine.model.roster.ArrayBytes;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.OutboxRow;
@@ -66,10 +66,10 @@ final class RowChecker {
     private static long growth(PendingRow row, @Nullable WorkerSnapshot replaced) {
         byte[] state = row.worker().state();
         if (replaced != null) {
-            return HeapRegions.growth(WorkerEntry.of(replaced).state(), state);
+            return ArrayBytes.growth(WorkerEntry.of(replaced).state(), state);
         }
-        return (state.length == 0 ? 0 : HeapRegions.bytesOf(row.worker()))
-                + (row.message() == null ? 0 : HeapRegions.bytesOf(row.message()));
+        return (state.length == 0 ? 0 : row.worker().heapBytes())
+                + (row.message() == null ? 0 : row.message().heapBytes());
     }
 
     private boolean isReadable(PendingRow row) {

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.cluster.protocol.HeapRegions;
+import dev.dispatch.engine.model.roster.ArrayBytes;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.Dialect;
@@ -96,8 +96,8 @@ record RosterPages(String table, String key, Object beforeKeys) {
     }
 
     /**
-     * Adds up the heap for the rows of a roster, with the padding of their arrays. One statement for a large roster
-     * might time out in each try.
+     * Adds up the heap for the rows of a roster, with the waste of their arrays. One statement for a large roster might
+     * time out in each try.
      */
     long sum(Database database, RosterId roster, String bytes, String arrayLength) {
         LongAdder sum = new LongAdder();
@@ -106,7 +106,7 @@ record RosterPages(String table, String key, Object beforeKeys) {
                 database,
                 Set.of(roster),
                 columns,
-                (row, index) -> row.getLong("bytes") + HeapRegions.padding(row.getInt("array_bytes")),
+                (row, index) -> row.getLong("bytes") + ArrayBytes.waste(row.getInt("array_bytes")),
                 (id, size) -> sum.add(size),
                 complete -> {});
         return sum.sum();

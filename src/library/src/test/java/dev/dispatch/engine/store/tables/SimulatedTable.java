@@ -143,7 +143,7 @@ public abstract class SimulatedTable implements FencedTable {
             WorkerRoster roster = WorkerRoster.stored(Mark.NONE, 1);
             rows.workersOf(id).forEach(roster::restore);
             rows.mail.messagesOf(id).forEach(roster.mail()::restore);
-            return roster.bytes(length -> 0).total();
+            return roster.bytes().total();
         });
     }
 }
