@@ -14,12 +14,11 @@ import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.metrics.TaskFailures;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.RosterMail;
+import dev.dispatch.engine.model.RosterSnapshot;
 import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.WorkerRosterSnapshot;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Envelope;
-import dev.dispatch.engine.model.roster.RosterSnapshot;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.settings.EngineSettings;
 import dev.dispatch.engine.sql.StoreException;
@@ -64,7 +63,7 @@ public final class WireFormat {
 
     /** The classes that travel with the components of other records. */
     private static final Map<Class<?>, List<Class<?>>> SENT_AS = Map.of(
-            WorkerRoster.class, List.of(RosterSnapshot.class, WorkerRosterSnapshot.class),
+            WorkerRoster.class, List.of(RosterSnapshot.class, RosterSnapshot.class),
             DurableCommand.class, List.of(DurableCommand.Request.class));
 
     private final Config withoutStore = config(Optional.empty());

@@ -17,12 +17,12 @@ import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.query.Selection;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
-import dev.dispatch.engine.model.value.WorkerEntry;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,7 +49,7 @@ final class WireSamples {
 
     private static final long NOW = 1_800_000_000_000L;
     private static final byte[] STATE = {'{', '}'};
-    private static final WorkerEntry.Deadline NEXT = new WorkerEntry.Deadline(NOW + 1, 2, NOW + 3);
+    private static final Deadline NEXT = new Deadline(NOW + 1, 2, NOW + 3);
     private static final List<NewWorker> WORKERS =
             List.of(new NewWorker("Zoë", STATE, NEXT, "trace"), new NewWorker("Max", STATE, NEXT));
 
@@ -123,9 +123,9 @@ final class WireSamples {
         roster.commands().enlist(new UUID(0, 1), NewWorkers.of(WORKERS), NOW);
         Message message = new Message(new UUID(2, 3), "Max", "type", STATE, "key", NOW, null, null);
         roster.mail().send(message, null, KeyCheck.NONE, 1, NOW);
-        long revision = roster.extras().entries()[0].revision();
+        long revision = roster.snapshot().entries()[0].revision();
         roster.terminate(new UUID(0, 4), Selection.of("Max"), NOW + 1);
-        Mark mark = Objects.requireNonNull(roster.extras().saves()).mark();
+        Mark mark = Objects.requireNonNull(roster.snapshot().saves()).mark();
 
         WorkerRoster inMemory = new WorkerRoster();
         inMemory.commands().enlist(new UUID(0, 1), NewWorkers.of(WORKERS), NOW);

@@ -1,7 +1,6 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
-import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.simulation.SimulatedClient.Method;
 import dev.dispatch.simulation.SimulatedWorkers.Origin;
 import dev.dispatch.simulation.SimulatedWorkers.Role;
@@ -71,7 +70,7 @@ final class CallChecker {
             return;
         }
         observe(world.workers.origin(last), "the last state");
-        boolean isPaused = WorkerEntry.of(last).paused();
+        boolean isPaused = last.entry().paused();
         require(
                 paused.mayBe(value -> value == isPaused) || (isPaused && world.turns.wasPausedAsKiller(role.name())),
                 "paused=" + isPaused);

@@ -1,8 +1,7 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
-import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.simulation.SimulatedMessage.Behavior;
 import dev.dispatch.simulation.SimulatedMessage.Way;
 import dev.dispatch.simulation.SimulatedReceivers.Target;
@@ -80,7 +79,7 @@ enum FaultScript {
             world.time.after(0, () -> world.call(SimulatedClient.Method.ENLIST, SimulatedWorkers.Role.KILLER));
             world.progress.await(Invariant.KILLER_IS_PAUSED, millis, () -> {
                 WorkerSnapshot killer = world.find(name);
-                return killer != null && WorkerEntry.of(killer).paused() ? null : name;
+                return killer != null && killer.entry().paused() ? null : name;
             });
         }
     },

@@ -2,9 +2,9 @@ package dev.dispatch.simulation;
 
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.simulation.SimulatedWorkers.Origin;
 import java.util.ArrayList;
 import java.util.HashMap;

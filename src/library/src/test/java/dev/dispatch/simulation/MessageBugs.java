@@ -7,11 +7,12 @@ import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -52,8 +53,8 @@ record MessageBugs(WorkerSimulation world) {
     /** Replaces the result of a message before it is sent. */
     TurnResult tamper(TurnResult result) {
         TurnResult.Outcome outcome = result.outcome();
-        WorkerEntry.Deadline next = result.next();
-        WorkerEntry.Deadline later = WorkerEntry.Deadline.chosen(world.time.now() + 1_000, next.schedule());
+        Deadline next = result.next();
+        Deadline later = Deadline.chosen(world.time.now() + 1_000, next.schedule());
         if (world.bug == PlantedBug.MESSAGE_IS_NOT_RETRIED && outcome == TurnResult.Outcome.FAILED) {
             outcome = TurnResult.Outcome.GAVE_UP;
         } else if (world.bug == PlantedBug.MESSAGE_IS_RETRIED_FOREVER && outcome == TurnResult.Outcome.GAVE_UP) {
@@ -99,7 +100,7 @@ record MessageBugs(WorkerSimulation world) {
     }
 
     private static WorkerSnapshot withoutRepeat(WorkerSnapshot worker) {
-        WorkerEntry entry = WorkerEntry.of(worker);
+        WorkerEntry entry = worker.entry();
         WorkerEntry.Attempt given = Objects.requireNonNull(entry.attempt());
         WorkerEntry.Attempt attempt = new WorkerEntry.Attempt(
                 given.token(),

@@ -51,7 +51,7 @@ final class MessageCensus {
         world.keys.stream().flatMap(world::owned).forEach(replica -> {
             WorkerRoster roster = replica.roster();
             if (roster != null) {
-                MailSnapshot mail = roster.extras().mail();
+                MailSnapshot mail = roster.snapshot().mail();
                 census.add(replica.journal);
                 roster.mail().unchecked().forEach(message -> census.unchecked.add(message.id()));
                 mail.messages().forEach(census::add);

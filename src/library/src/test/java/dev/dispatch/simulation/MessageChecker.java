@@ -5,8 +5,8 @@ import dev.dispatch.engine.cluster.protocol.MessageCommand;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.MailSnapshot;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.simulation.MessageCensus.Place;
 import dev.dispatch.simulation.SimulatedMessage.Answer;
 import dev.dispatch.simulation.SimulatedMessage.Behavior;
@@ -122,7 +122,7 @@ final class MessageChecker {
     /** The sender relies on the confirmation of a backup, even if that backup has missed earlier changes. */
     void checkKept(MessageCommand.Send send, SimulatedReplica backup) {
         Message message = send.message();
-        MailSnapshot mail = Objects.requireNonNull(backup.roster()).extras().mail();
+        MailSnapshot mail = Objects.requireNonNull(backup.roster()).snapshot().mail();
         // A merge keeps the keys of ended workers, but the journal forgets their steps
         boolean hasMergedKey = world.guarantees.mayHaveMerged()
                 && mail.keys().stream()

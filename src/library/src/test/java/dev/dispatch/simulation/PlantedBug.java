@@ -7,13 +7,13 @@ import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.store.tables.FencedTable;
 import dev.dispatch.engine.store.tables.InstanceTable;
 import dev.dispatch.engine.store.tables.MemberList;
@@ -206,7 +206,7 @@ enum PlantedBug {
                 update.command(),
                 update.name(),
                 update.enlistedAt(),
-                worker == null ? 0 : WorkerEntry.of(worker).revision(),
+                worker == null ? 0 : worker.entry().revision(),
                 update.state(),
                 update.change(),
                 update.next(),
@@ -232,8 +232,7 @@ enum PlantedBug {
         List<TurnResult> results = new ArrayList<>();
         exchange.results().forEach(result -> {
             WorkerSnapshot worker = roster.find(result.name());
-            WorkerEntry.Attempt present =
-                    worker == null ? null : WorkerEntry.of(worker).attempt();
+            WorkerEntry.Attempt present = worker == null ? null : worker.entry().attempt();
             if (present != null && present.message() != null) {
                 results.add(messageBugs.tamper(result));
                 return;

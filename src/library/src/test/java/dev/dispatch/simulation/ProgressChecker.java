@@ -1,8 +1,9 @@
 package dev.dispatch.simulation;
 
 import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.store.tables.MemberList;
 import dev.dispatch.simulation.SimulatedReceivers.Target;
 import java.util.List;
@@ -172,11 +173,11 @@ final class ProgressChecker {
         for (String name : world.names()) {
             WorkerSnapshot worker = world.find(name);
             if (worker != null && !world.turns.isRunning(name)) {
-                WorkerEntry entry = WorkerEntry.of(worker);
+                WorkerEntry entry = worker.entry();
                 long dueAt = entry.attempt() != null
                         ? entry.attempt().since()
                         : entry.paused()
-                                ? WorkerSnapshot.NEVER
+                                ? Deadline.NEVER
                                 : Math.max(entry.dueSince(worker.nextTurnAt()), entry.heldUntil());
                 long error = world.instances.stream()
                         .mapToLong(each -> world.clocks.error(each.host))

@@ -4,10 +4,9 @@ import static dev.dispatch.simulation.SimulatedWorkers.describe;
 
 import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.roster.WorkerLookupResult;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Exchange;
-import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerLookupResult;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +37,7 @@ record ReplicaChecker(WorkerSimulation world) {
         if (roster == null) {
             return List.of();
         }
-        SaveLog.Snapshot log = roster.extras().saves();
+        SaveLog.Snapshot log = roster.snapshot().saves();
         return log == null
                 ? sorted(roster.living())
                 : List.of(sorted(roster.living()), log.mark(), log.checkpoints(), roster.summary());
@@ -68,11 +67,11 @@ record ReplicaChecker(WorkerSimulation world) {
         WorkerSnapshot rival = found.worker();
         boolean isKept = kept != null
                 && world.workers.origin(kept).equals(world.workers.origin(worker))
-                && WorkerEntry.of(kept).paused() == WorkerEntry.of(worker).paused();
+                && kept.entry().paused() == worker.entry().paused();
         int order = rival == null
                 ? otherSide.lastEndedEnlistment(worker.name()) >= worker.enlistedAt() ? -1 : 1
                 : Comparator.comparingLong(WorkerSnapshot::enlistedAt)
-                        .thenComparingLong(each -> WorkerEntry.of(each).version())
+                        .thenComparingLong(each -> each.entry().version())
                         .compare(worker, rival);
         world.require(
                 Invariant.MERGE_KEEPS_THE_RIGHT_STATE,
@@ -88,13 +87,13 @@ record ReplicaChecker(WorkerSimulation world) {
         for (WorkerSnapshot old : before) {
             WorkerSnapshot worker = after.find(old.name());
             if (exchange.request() != null && worker != null && worker.turns() > old.turns()) {
-                long next = WorkerEntry.of(old).version() + 1;
+                long next = old.entry().version() + 1;
                 long expected = exchange.request().isInMinority()
                         ? next
                         : Math.max(next, exchange.here().now().toEpochMilli());
                 world.require(
                         Invariant.MERGE_KEEPS_THE_RIGHT_STATE,
-                        WorkerEntry.of(worker).version() == expected,
+                        worker.entry().version() == expected,
                         () -> describe(worker));
             }
         }

@@ -4,9 +4,8 @@ import static dev.dispatch.simulation.SimulatedWorkers.describe;
 
 import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Mark;
-import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.store.tables.FencedTable;
 import dev.dispatch.engine.store.tables.SimulatedRows;
 import dev.dispatch.simulation.SimulatedWorkers.Origin;
@@ -132,7 +131,6 @@ final class SaveChecker {
         while (state.stamp() > saved.stamp() && state.token() != null && last.at() - state.at() < millis) {
             state = Objects.requireNonNull(state.parent());
         }
-        return state.equals(saved)
-                && WorkerEntry.of(row).paused() == WorkerEntry.of(worker).paused();
+        return state.equals(saved) && row.entry().paused() == worker.entry().paused();
     }
 }

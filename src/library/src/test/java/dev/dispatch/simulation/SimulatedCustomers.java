@@ -2,10 +2,10 @@ package dev.dispatch.simulation;
 
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.MailSnapshot;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.store.tables.SimulatedRows;
 import dev.dispatch.simulation.SimulatedMessage.Behavior;
 import dev.dispatch.simulation.SimulatedMessage.Payload;
@@ -212,7 +212,7 @@ final class SimulatedCustomers {
     private void check(String name, SimulatedReplica replica) {
         WorkerRoster roster = replica.roster();
         if (roster != null) {
-            MailSnapshot mail = roster.extras().mail();
+            MailSnapshot mail = roster.snapshot().mail();
             require(
                     name,
                     "a roster",

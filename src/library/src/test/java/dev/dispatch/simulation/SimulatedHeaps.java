@@ -5,7 +5,6 @@ import dev.dispatch.engine.cluster.heap.HeapUsage;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.RosterBytes;
-import dev.dispatch.engine.model.value.WorkerEntry;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +59,7 @@ final class SimulatedHeaps {
             for (SimulatedInstance instance : world.instances) {
                 long bytes = Stream.of(instance.member.replicas)
                         .flatMap(replica -> replica.workers().stream())
-                        .mapToLong(worker -> WorkerEntry.of(worker).state().length)
+                        .mapToLong(worker -> worker.entry().state().length)
                         .sum();
                 world.require(Invariant.HEAP_IS_BOUNDED, bytes <= maxBytes, () -> instance + " holds " + bytes);
             }

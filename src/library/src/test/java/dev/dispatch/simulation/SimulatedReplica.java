@@ -1,7 +1,7 @@
 package dev.dispatch.simulation;
 
 import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.AbstractMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,7 @@ final class SimulatedReplica {
     }
 
     static WorkerRoster copy(WorkerRoster roster) {
-        return WorkerRoster.of(roster.snapshot(), roster.extras());
+        return WorkerRoster.of(roster.snapshot());
     }
 
     SimulatedReplica copy() {

@@ -13,7 +13,7 @@ import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.CallTimes;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.pool.CallerLimit;

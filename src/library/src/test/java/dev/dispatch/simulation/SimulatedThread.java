@@ -1,6 +1,6 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
@@ -9,7 +9,7 @@ final class SimulatedThread {
     private final VirtualTime time;
     private final BiConsumer<Long, Runnable> scheduler;
     private final LongSupplier task;
-    private long nextAt = WorkerSnapshot.NEVER;
+    private long nextAt = Deadline.NEVER;
     private boolean isBusy;
     private boolean isStopped;
 
@@ -46,12 +46,12 @@ final class SimulatedThread {
     }
 
     private void run() {
-        nextAt = WorkerSnapshot.NEVER;
+        nextAt = Deadline.NEVER;
         isBusy = true;
         long pause = task.getAsLong();
         isBusy = false;
-        boolean wasWoken = nextAt != WorkerSnapshot.NEVER;
-        nextAt = WorkerSnapshot.NEVER;
+        boolean wasWoken = nextAt != Deadline.NEVER;
+        nextAt = Deadline.NEVER;
         runIn(wasWoken ? 0 : pause);
     }
 }

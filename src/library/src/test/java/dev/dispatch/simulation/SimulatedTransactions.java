@@ -3,13 +3,13 @@ package dev.dispatch.simulation;
 import static dev.dispatch.simulation.SimulatedWorkers.describe;
 
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.schedule.Once;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.OutboxRow.Operation;
-import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.simulation.SimulatedWorkers.Role;
 import dev.dispatch.simulation.SimulatedWorkers.State;
 import dev.dispatch.worker.Turn;
@@ -90,8 +90,7 @@ final class SimulatedTransactions {
             NewWorker large = new NewWorker(
                     row.name(),
                     state,
-                    WorkerEntry.Deadline.chosen(
-                            WorkerSnapshot.NEVER, small.next().schedule()));
+                    Deadline.chosen(Deadline.NEVER, small.next().schedule()));
             commit(new OutboxRow(row.id(), row.roster(), row.operation(), row.createdAt(), row.name(), large, null));
         }
     }
@@ -212,9 +211,7 @@ final class SimulatedTransactions {
     /** Three crashes during its turn pause a mail. */
     private boolean isDone(String mail) {
         WorkerSnapshot worker = world.find(mail);
-        return worker == null
-                ? turnIds.containsKey(mail)
-                : WorkerEntry.of(worker).paused();
+        return worker == null ? turnIds.containsKey(mail) : worker.entry().paused();
     }
 
     private void require(Invariant invariant, boolean holds, Supplier<String> details) {

@@ -1,7 +1,7 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.turn.TurnInternals;
@@ -104,7 +104,7 @@ final class SimulatedWorkers {
     }
 
     static int stamp(WorkerSnapshot worker) {
-        return number(WorkerEntry.of(worker).state());
+        return number(worker.entry().state());
     }
 
     /** The only number in some JSON, outside its strings. A parser would be much slower. */
@@ -122,7 +122,7 @@ final class SimulatedWorkers {
         if (worker == null) {
             return "none";
         }
-        WorkerEntry entry = WorkerEntry.of(worker);
+        WorkerEntry entry = worker.entry();
         return "%s #%d (enlisted %d, turns %d, next %d, version %d, held %d, losses %d%s%s%s)"
                 .formatted(
                         worker.name(),

@@ -2,8 +2,8 @@ package dev.dispatch.simulation;
 
 import static dev.dispatch.simulation.SimulatedWorkers.describe;
 
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.turn.TurnInternals;
 import dev.dispatch.simulation.SimulatedWorkers.Origin;
 import dev.dispatch.simulation.SimulatedWorkers.Role;
@@ -68,7 +68,7 @@ final class TurnChecker {
     void changed(SimulatedMember owner, List<WorkerSnapshot> before, List<WorkerSnapshot> after) {
         if (before.isEmpty()) { // a load counts crashes too
             after.stream()
-                    .filter(worker -> WorkerEntry.of(worker).crashes() >= 3)
+                    .filter(worker -> worker.entry().crashes() >= 3)
                     .forEach(worker -> pausedAsKillers.add(worker.name()));
         }
         for (WorkerSnapshot old : before) {
@@ -76,7 +76,7 @@ final class TurnChecker {
             for (WorkerSnapshot worker : after) {
                 followed.replace(worker.name(), worker);
                 if (worker.name().equals(old.name())
-                        && !worker.state().equals(old.state())
+                        && !worker.entry().equals(old.entry())
                         && !SimulatedTransactions.has(old.name())
                         && !SimulatedCustomers.has(old.name())) {
                     world.log("%s has %s", owner, worker);
@@ -96,13 +96,13 @@ final class TurnChecker {
         Origin parent = world.workers.origin(old);
         Origin state = world.workers.origin(worker);
         boolean isNew = state.stamp() != parent.stamp();
-        boolean isTurn = isNew && state.token() != null && !WorkerEntry.of(old).isReceiving();
+        boolean isTurn = isNew && state.token() != null && !old.entry().isReceiving();
         Origin next = world.workers.committedTogether(parent, state).get(0);
         world.require(Invariant.COMMIT_FOLLOWS_ITS_STATE, !isNew || parent.equals(next.parent()), both);
         world.require(Invariant.RETRY_KEEPS_ITS_ID, worker.turns() == old.turns() + (isTurn ? 1 : 0), both);
         world.require(
                 Invariant.VERSION_NEVER_FALLS,
-                WorkerEntry.of(worker).version() >= WorkerEntry.of(old).version() + (isNew ? 1 : 0),
+                worker.entry().version() >= old.entry().version() + (isNew ? 1 : 0),
                 both);
         world.require(
                 Invariant.CRON_TIME_HAS_ONE_TURN,
@@ -132,8 +132,8 @@ final class TurnChecker {
 
     private void checkAttempt(SimulatedMember owner, WorkerSnapshot old, WorkerSnapshot worker) {
         Supplier<String> both = () -> describe(old) + " became " + describe(worker);
-        WorkerEntry before = WorkerEntry.of(old);
-        WorkerEntry after = WorkerEntry.of(worker);
+        WorkerEntry before = old.entry();
+        WorkerEntry after = worker.entry();
         WorkerEntry.Attempt ended = before.attempt();
         noticeHandOut(ended, worker);
         if (ended != null
@@ -163,7 +163,7 @@ final class TurnChecker {
     }
 
     private void noticeHandOut(WorkerEntry.@Nullable Attempt before, WorkerSnapshot worker) {
-        WorkerEntry entry = WorkerEntry.of(worker);
+        WorkerEntry entry = worker.entry();
         if (entry.attempt() != null && (before == null || entry.attempt().token() != before.token())) {
             handedOut.put(entry.attempt().token(), worker);
             world.require(Invariant.ACKNOWLEDGED_CHANGE_STAYS, !entry.paused(), () -> describe(worker));

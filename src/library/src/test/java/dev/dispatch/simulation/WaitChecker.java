@@ -4,9 +4,9 @@ import static dev.dispatch.simulation.SimulatedWorkers.describe;
 
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.ScheduleType;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.simulation.SimulatedWorkers.Origin;
 import java.util.Collection;
 import java.util.List;
@@ -59,16 +59,16 @@ final class WaitChecker {
         if (state.token() != null || !world.workers.origin(old).equals(state.parent())) {
             return true; // a turn or a put
         }
-        WorkerEntry entry = WorkerEntry.of(old);
+        WorkerEntry entry = old.entry();
         boolean isSnoozed = entry.runs().isSnoozed() && !entry.runs().isDue() && !entry.isFailing();
-        return WorkerEntry.of(worker).hasGivenUp() == entry.hasGivenUp()
+        return worker.entry().hasGivenUp() == entry.hasGivenUp()
                 && (!isSnoozed || worker.nextTurnAt() == old.nextTurnAt() || world.clocks.haveStepped());
     }
 
     private static boolean beginsTurnAtItsTime(WorkerSnapshot old, WorkerSnapshot worker) {
-        WorkerEntry entry = WorkerEntry.of(worker);
+        WorkerEntry entry = worker.entry();
         return entry.attempt() != null
-                && !entry.attempt().equals(WorkerEntry.of(old).attempt())
+                && !entry.attempt().equals(old.entry().attempt())
                 && !entry.isReceiving()
                 && !entry.isFailing()
                 && ScheduleType.AT.isTypeOf(entry.schedule())

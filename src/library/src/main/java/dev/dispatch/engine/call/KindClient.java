@@ -22,10 +22,9 @@ import dev.dispatch.engine.model.query.Search.Result;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.CallTimes;
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.RosterEvents;
-import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
@@ -258,7 +257,7 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
         Optional<WorkerSnapshot> ended = message.caller() == null ? Optional.empty() : findStoredEnd(name, keptSince);
         return new KeyCheck(
                 KeyCheck.Result.STORED,
-                ended.map(last -> WorkerEntry.of(last).lastState()).orElse(null),
+                ended.map(last -> last.entry().lastState()).orElse(null),
                 keptSince);
     }
 

@@ -14,10 +14,11 @@ import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.query.Paging;
 import dev.dispatch.engine.model.query.Paging.Page;
 import dev.dispatch.engine.model.query.Selection;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.observation.FailureLog;
 import dev.dispatch.worker.Ended;
@@ -405,12 +406,12 @@ public class KindWorkers<S> implements Workers<S> {
     }
 
     private Status<S> statusOf(WorkerSnapshot worker) {
-        WorkerEntry entry = WorkerEntry.of(worker);
+        WorkerEntry entry = worker.entry();
         return new Status<>(
                 worker.name(),
                 kind.read(worker).state(),
                 rosters.instanceOf(worker.name()),
-                worker.nextTurnAt() == WorkerSnapshot.NEVER ? null : Instant.ofEpochMilli(worker.nextTurnAt()),
+                worker.nextTurnAt() == Deadline.NEVER ? null : Instant.ofEpochMilli(worker.nextTurnAt()),
                 entry.paused(),
                 PresentFailure.text(worker));
     }
@@ -436,12 +437,12 @@ public class KindWorkers<S> implements Workers<S> {
     }
 
     private Ended<S> ended(WorkerSnapshot worker) {
-        WorkerEntry.Failure failure = WorkerEntry.of(worker).failure();
+        WorkerEntry.Failure failure = worker.entry().failure();
         return new Ended<>(
                 worker.name(),
                 kind.read(worker).state(),
                 Instant.ofEpochMilli(worker.endedAt()),
-                worker.cause() != WorkerSnapshot.Cause.FALLEN,
+                worker.cause() != WorkerSnapshot.Cause.FINISHED,
                 failure == null ? null : failure.message());
     }
 }

@@ -3,9 +3,8 @@ package dev.dispatch.engine.call;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.roster.ArrayBytes;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
-import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.Deadline;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.state.StateCodec.Decoded;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.WorkerKind;
@@ -85,7 +84,7 @@ final class StateUpdater<S> {
 
     /** Replaces a state by JSON from the console, unless the worker has changed since the snapshot. Does not retry. */
     CommandHandler.UpdateResult edit(WorkerSnapshot worker, byte[] json) {
-        Decoded<S> edited = kind.codec().readEdited(json, WorkerEntry.of(worker).state());
+        Decoded<S> edited = kind.codec().readEdited(json, worker.entry().state());
         try {
             var _ = kind.timing(edited.state());
         } catch (RuntimeException e) {
@@ -99,13 +98,13 @@ final class StateUpdater<S> {
     /** Throws if a {@code put} from this thread would fail because both this thread and the worker are in a turn. */
     void requireReplaceable(String name) {
         WorkerSnapshot worker = CurrentTurn.isPresent() ? snapshot(name) : null;
-        if (worker != null && WorkerEntry.of(worker).attempt() != null) {
+        if (worker != null && worker.entry().attempt() != null) {
             throw busyInTurn(name);
         }
     }
 
     private CommandHandler.UpdateResult replace(WorkerSnapshot worker, WorkerCommand.UpdateWorker update) {
-        rosters.reserve(ArrayBytes.growth(WorkerEntry.of(worker).state(), update.state()));
+        rosters.reserve(ArrayBytes.growth(worker.entry().state(), update.state()));
         return CommandHandler.UpdateResult.values()[rosters.change(worker.name(), update)];
     }
 
@@ -147,7 +146,7 @@ final class StateUpdater<S> {
     private CommandHandler.UpdateResult attempt(
             String name, Function<@Nullable WorkerSnapshot, CommandHandler.UpdateResult> change) {
         WorkerSnapshot worker = snapshot(name);
-        if (worker != null && WorkerEntry.of(worker).holds().update() > clock.millis()) {
+        if (worker != null && worker.entry().holds().update() > clock.millis()) {
             // Yield to a remote caller that has lost a conflict. It would always lose against local ones
             LockSupport.parkNanos(YIELD_NANOS);
             worker = snapshot(name);

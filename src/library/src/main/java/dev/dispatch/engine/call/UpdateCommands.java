@@ -2,11 +2,11 @@ package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.roster.ProcessedCommands;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.StateChange;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.worker.UnreadableStateException;
 import dev.dispatch.worker.Workers;
@@ -27,14 +27,14 @@ record UpdateCommands<S>(WorkerKind<S> kind, InstantSource clock) {
      */
     WorkerCommand.UpdateWorker forUpdate(WorkerSnapshot worker, Deadline before, S state, byte[] json) {
         // The schedule matters only in a delay, and the comparison reads the state again
-        boolean endsDelay = WorkerEntry.of(worker).waitReason().isDelayed() && kind.hasChangedSchedule(worker, state);
+        boolean endsDelay = worker.entry().waitReason().isDelayed() && kind.hasChangedSchedule(worker, state);
         StateChange change = endsDelay ? StateChange.SAME_TURN : StateChange.SAME_SCHEDULE;
         return command(UUID.randomUUID(), worker, json, change, next(worker, before, state));
     }
 
     /** The command for a {@code put}, which begins another turn unless its state is equal. */
     WorkerCommand.UpdateWorker forPut(UUID id, WorkerSnapshot worker, S state, byte[] json) {
-        WorkerEntry entry = WorkerEntry.of(worker);
+        WorkerEntry entry = worker.entry();
         boolean isEqual =
                 (entry.isFailing() || entry.crashes() > 0) && kind.codec().isEqual(state, entry.state());
         return command(
@@ -46,7 +46,7 @@ record UpdateCommands<S>(WorkerKind<S> kind, InstantSource clock) {
     }
 
     private Deadline next(WorkerSnapshot worker, Deadline before, S state) {
-        return kind.timing(state).afterUpdate(before, WorkerEntry.of(worker).lastDueAt(), clock.millis());
+        return kind.timing(state).afterUpdate(before, worker.entry().lastDueAt(), clock.millis());
     }
 
     /**
@@ -69,7 +69,7 @@ record UpdateCommands<S>(WorkerKind<S> kind, InstantSource clock) {
      * due at once. An earlier version stored no schedule with a deadline, so that schedule is computed from the state.
      */
     Deadline deadline(WorkerSnapshot worker, Supplier<S> state) {
-        WorkerEntry entry = WorkerEntry.of(worker);
+        WorkerEntry entry = worker.entry();
         Deadline deadline = entry.deadline(worker.nextTurnAt());
         return deadline.schedule() != Deadline.UNKNOWN
                 ? deadline
@@ -82,20 +82,13 @@ record UpdateCommands<S>(WorkerKind<S> kind, InstantSource clock) {
             return deadline(worker, () -> kind.read(worker).state());
         } catch (UnreadableStateException e) {
             log.debug("Replacing a state whose schedule is unknown", e);
-            return WorkerEntry.of(worker).deadline(worker.nextTurnAt());
+            return worker.entry().deadline(worker.nextTurnAt());
         }
     }
 
     private WorkerCommand.UpdateWorker command(
             UUID id, WorkerSnapshot worker, byte[] json, StateChange change, Deadline next) {
         return new WorkerCommand.UpdateWorker(
-                id,
-                worker.name(),
-                worker.enlistedAt(),
-                WorkerEntry.of(worker).revision(),
-                json,
-                change,
-                next,
-                clock.millis());
+                id, worker.name(), worker.enlistedAt(), worker.entry().revision(), json, change, next, clock.millis());
     }
 }

@@ -4,7 +4,7 @@ import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.member.transport.BatchScope;
 import dev.dispatch.engine.model.query.Search;
 import dev.dispatch.engine.model.query.Search.Result;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

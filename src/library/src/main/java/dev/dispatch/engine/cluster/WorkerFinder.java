@@ -10,7 +10,7 @@ import dev.dispatch.engine.model.query.Search;
 import dev.dispatch.engine.model.query.Search.Detail;
 import dev.dispatch.engine.model.query.Search.Result;
 import dev.dispatch.engine.model.query.Selection;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

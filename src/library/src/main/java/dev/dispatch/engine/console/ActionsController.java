@@ -9,7 +9,7 @@ import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.query.Selection.Condition;
 import dev.dispatch.engine.model.roster.WorkerName;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

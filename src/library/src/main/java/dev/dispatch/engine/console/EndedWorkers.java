@@ -6,7 +6,7 @@ import dev.dispatch.engine.model.query.Paging;
 import dev.dispatch.engine.model.query.Paging.Page;
 import dev.dispatch.engine.model.query.Search.Result;
 import dev.dispatch.engine.model.query.Selection;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;

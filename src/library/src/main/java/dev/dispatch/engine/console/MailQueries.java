@@ -6,7 +6,7 @@ import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.query.MessageSelection;
 import dev.dispatch.engine.model.query.SearchText;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

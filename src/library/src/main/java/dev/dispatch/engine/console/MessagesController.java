@@ -7,7 +7,6 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.query.MessageSelection;
 import dev.dispatch.engine.model.query.Paging;
 import dev.dispatch.engine.model.roster.WorkerName;
-import dev.dispatch.engine.model.value.WorkerEntry;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +47,7 @@ record MessagesController(KindLookup kinds) {
         List<MessageResource> content = new ArrayList<>();
         for (Envelope message : mailbox.messages()) {
             Status status = page.number() == 0 && content.isEmpty()
-                    ? Status.ofFirst(message, WorkerEntry.of(mailbox.worker()), isStranded, System.currentTimeMillis())
+                    ? Status.ofFirst(message, mailbox.worker().entry(), isStranded, System.currentTimeMillis())
                     : Status.QUEUED;
             content.add(MessageResource.of(message, status));
         }

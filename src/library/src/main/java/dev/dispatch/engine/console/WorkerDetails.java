@@ -4,9 +4,10 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.model.history.History;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.schedule.Timing;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -82,7 +83,7 @@ record WorkerDetails(
             KindClient<?> kind,
             Instances instances,
             @Nullable String traceUrl) {
-        WorkerEntry entry = WorkerEntry.of(worker);
+        WorkerEntry entry = worker.entry();
         Timing schedule = null;
         String unreadable = null;
         try {
@@ -93,9 +94,9 @@ record WorkerDetails(
         return new WorkerDetails(
                 summary,
                 schedule == null ? null : schedule.describe(),
-                schedule == null || worker.nextTurnAt() != WorkerSnapshot.NEVER
+                schedule == null || worker.nextTurnAt() != Deadline.NEVER
                         ? null
-                        : schedule.explainNoTurn(entry.deadline(WorkerSnapshot.NEVER), entry.lastDueAt()),
+                        : schedule.explainNoTurn(entry.deadline(Deadline.NEVER), entry.lastDueAt()),
                 unreadable,
                 new String(entry.state(), StandardCharsets.UTF_8),
                 revision(worker),
@@ -108,6 +109,6 @@ record WorkerDetails(
     /** A hash of the state. {@link WorkerEntry#revision} would not do, because each failed attempt changes it. */
     static String revision(WorkerSnapshot worker) {
         return KindLookup.id(worker.enlistedAt()
-                ^ UUID.nameUUIDFromBytes(WorkerEntry.of(worker).state()).getLeastSignificantBits());
+                ^ UUID.nameUUIDFromBytes(worker.entry().state()).getLeastSignificantBits());
     }
 }

@@ -5,8 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.annotation.JsonRawValue;
 import dev.dispatch.engine.model.PresentFailure;
 import dev.dispatch.engine.model.history.History;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.turn.WorkerKind;
 import java.time.Instant;
 import java.util.Objects;
@@ -89,21 +90,21 @@ record WorkerResource(
             @Nullable String host,
             MailQueries.@Nullable Head mailbox,
             @Nullable Job job) {
-        WorkerEntry entry = WorkerEntry.of(worker);
+        WorkerEntry entry = worker.entry();
         WorkerEntry.Attempt attempt = worker.isAlive() ? entry.attempt() : null;
         WorkerEntry.Failure failure = entry.failure();
         WorkerEntry.Failure ofMessage = mailbox == null ? null : PresentFailure.ofMessage(entry, mailbox.first());
-        long next = worker.isAlive() ? worker.nextTurnAt() : WorkerSnapshot.NEVER;
+        long next = worker.isAlive() ? worker.nextTurnAt() : Deadline.NEVER;
         String how = worker.cause() == null
                 ? null
-                : worker.cause() == WorkerSnapshot.Cause.FALLEN ? "finished" : "terminated";
+                : worker.cause() == WorkerSnapshot.Cause.FINISHED ? "finished" : "terminated";
         boolean hasOutcome = failure != null || entry.lastDueAt() != WorkerEntry.NO_TURN;
         return new WorkerResource(
                 worker.name(),
                 new String(entry.state(), UTF_8),
                 instance,
                 Instant.ofEpochMilli(worker.enlistedAt()),
-                next == WorkerSnapshot.NEVER ? null : Instant.ofEpochMilli(next),
+                next == Deadline.NEVER ? null : Instant.ofEpochMilli(next),
                 attempt == null ? null : Instant.ofEpochMilli(attempt.since()),
                 entry.paused(),
                 entry.failedAttempts(),

@@ -8,7 +8,7 @@ import dev.dispatch.engine.model.query.Paging.Page;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.query.Selection.Condition;
 import dev.dispatch.engine.model.roster.WorkerName;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -6,7 +6,7 @@ import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.instances.checks.MemberHistory;
 import dev.dispatch.engine.member.HostName;
 import dev.dispatch.engine.member.MemberConfig;
-import dev.dispatch.engine.model.roster.MembershipView;
+import dev.dispatch.engine.member.internals.MembershipView;
 import dev.dispatch.settings.DispatchProperties;
 import java.time.Duration;
 import java.time.Instant;

@@ -11,6 +11,7 @@ import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.roster.Sender;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Request.Option;
 import dev.dispatch.engine.model.value.LoadCause;
@@ -19,7 +20,6 @@ import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
-import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.store.outbox.ApplyOutbox;
@@ -92,7 +92,7 @@ public final class Rehearsal {
     private void enlistByOutbox() {
         long now = clock.millis();
         byte[] state = JsonMapper.shared().writeValueAsBytes(new State("", 0));
-        NewWorker worker = new NewWorker(NAME, state, WorkerEntry.Deadline.planned(now, 0));
+        NewWorker worker = new NewWorker(NAME, state, Deadline.planned(now, 0));
         OutboxReceipt receipt = new OutboxReceipt(NAME, 1, now);
         PendingRow row =
                 new PendingRow(new RosterId(NAME, 0), receipt, "ENLIST", worker, null, now, false, false, false);

@@ -3,9 +3,10 @@ package dev.dispatch.engine.model;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.MailChange;
 import dev.dispatch.engine.model.memory.UnsavedMail;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.Objects;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +29,8 @@ final class ChangeTracker {
     private boolean isCallerWaiting;
 
     /**
-     * When the recording ends, in the time of the cluster; 0 if it is over. {@link WorkerSnapshot#NEVER} before the
-     * first request for turns, and for jobs.
+     * When the recording ends, in the time of the cluster; 0 if it is over. {@link Deadline#NEVER} before the first
+     * request for turns, and for jobs.
      */
     long recordsUntil;
 
@@ -91,7 +92,7 @@ final class ChangeTracker {
 
     void onRequestForTurns(long clusterTime, boolean recordsAlways) {
         if (recordsAlways) {
-            recordsUntil = WorkerSnapshot.NEVER;
+            recordsUntil = Deadline.NEVER;
         } else {
             recordsUntil = clusterTime > recordsUntil ? 0 : Math.min(recordsUntil, clusterTime + RECORDING_MILLIS);
         }

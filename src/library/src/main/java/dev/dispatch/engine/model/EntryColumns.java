@@ -8,10 +8,10 @@ import dev.dispatch.engine.model.memory.DeadlineIndex;
 import dev.dispatch.engine.model.memory.EntryCounts;
 import dev.dispatch.engine.model.memory.PackedEntries;
 import dev.dispatch.engine.model.roster.NameIndex;
-import dev.dispatch.engine.model.roster.RosterSnapshot;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Cutoff;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Map;
@@ -91,7 +91,7 @@ final class EntryColumns {
         int slot = add(worker.name(), worker.enlistedAt());
         turns[slot] = worker.turns();
         nextTurnAt[slot] = worker.nextTurnAt();
-        set(slot, WorkerEntry.of(worker));
+        set(slot, worker.entry());
     }
 
     private int add(String worker, long enlisted) {
@@ -165,21 +165,6 @@ final class EntryColumns {
         enlistedAt = Arrays.copyOf(enlistedAt, capacity);
         entries.resize(capacity);
         deadlines.rebuild(capacity);
-    }
-
-    void load(RosterSnapshot snapshot) {
-        name = snapshot.names();
-        turns = snapshot.turns();
-        nextTurnAt = snapshot.nextTurnAt();
-        enlistedAt = snapshot.enlistedAt();
-
-        size = name.length;
-
-        for (int slot = 0; slot < size; slot++) {
-
-            index.add(slot, name);
-            nameLengths += name[slot].length();
-        }
     }
 
     // Entries and deadlines
@@ -260,12 +245,11 @@ final class EntryColumns {
     }
 
     /**
-     * When the next attempt may begin; {@link WorkerSnapshot#NEVER} for a running or paused worker, and for an unused
-     * slot.
+     * When the next attempt may begin; {@link Deadline#NEVER} for a running or paused worker, and for an unused slot.
      */
     long dueAt(int slot) {
         if (slot >= size()) {
-            return WorkerSnapshot.NEVER;
+            return Deadline.NEVER;
         }
         WorkerEntry entry = entryIfUnpacked(slot);
         if (entry == null) {
@@ -274,7 +258,7 @@ final class EntryColumns {
         // Only then does WorkerLifecycle let an attempt begin
         return (entry.attempt() == null && !entry.paused())
                 ? Math.max(turnOrMessageAt(slot), entry.heldUntil())
-                : WorkerSnapshot.NEVER;
+                : Deadline.NEVER;
     }
 
     /**
@@ -288,7 +272,7 @@ final class EntryColumns {
     /** When the scheduled turn of a worker with this first message is due. */
     long scheduledAt(int slot, Envelope message) {
         if (message.status() == Envelope.Status.CREATING) {
-            return WorkerSnapshot.NEVER;
+            return Deadline.NEVER;
         }
         // A punctual message must not lose against a cutoff because it has to wait
         boolean holdsTurn = (message.isPostponed() || (message.attempts() > 0 && Cutoff.awaitsFailures(asStored(slot))))
@@ -338,10 +322,17 @@ final class EntryColumns {
         return IntStream.range(0, size()).mapToObj(this::entry).toArray(WorkerEntry[]::new);
     }
 
-    /** Must be called after {@link #load}. */
-    void restore(WorkerRosterSnapshot snapshot) {
+    /** Fills these empty columns. They take over the arrays of the snapshot. */
+    void restore(RosterSnapshot snapshot) {
+        name = snapshot.names();
+        turns = snapshot.turns();
+        nextTurnAt = snapshot.nextTurnAt();
+        enlistedAt = snapshot.enlistedAt();
+        size = name.length;
         entries.resize(size());
         for (int slot = 0; slot < size(); slot++) {
+            index.add(slot, name);
+            nameLengths += name[slot].length();
             write(slot, snapshot.entries()[slot]);
         }
         deadlines.rebuild(size());

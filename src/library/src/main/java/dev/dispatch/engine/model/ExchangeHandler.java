@@ -4,14 +4,15 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.memory.DeadlineIndex;
 import dev.dispatch.engine.model.memory.UnsavedMail;
 import dev.dispatch.engine.model.roster.NameIndex;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Cutoff;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Answer;
 import dev.dispatch.engine.model.value.Exchange.Request;
 import dev.dispatch.engine.model.value.Exchange.Watcher;
 import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -154,14 +155,13 @@ final class ExchangeHandler {
         if (!changes.isComparedIn(exchange.epoch())) {
             // This replica may be stale, so all turns wait until it is compared with the store
             long recheckAt = Math.max(deadlines.earliest(), now + TurnLoopNotifier.SAVE_RECHECK_MILLIS);
-            return Answer.withoutTurns(revoked, recheckAt, WorkerSnapshot.NEVER);
+            return Answer.withoutTurns(revoked, recheckAt, Deadline.NEVER);
         }
         if (request.onlyCalled() && workers.calledNames().isEmpty()) {
             // No deadline is needed, because the next message asks for an exchange
-            long dueSince = deadlines.earliest() == WorkerSnapshot.NEVER
-                    ? WorkerSnapshot.NEVER
-                    : workers.dueSince(deadlines.first());
-            return Answer.withoutTurns(revoked, WorkerSnapshot.NEVER, dueSince);
+            long dueSince =
+                    deadlines.earliest() == Deadline.NEVER ? Deadline.NEVER : workers.dueSince(deadlines.first());
+            return Answer.withoutTurns(revoked, Deadline.NEVER, dueSince);
         }
         blockedByCommands = new HashSet<>();
         lastHandOutAt = now;
@@ -179,7 +179,7 @@ final class ExchangeHandler {
         private final long now;
         private final List<WorkerSnapshot> due = new ArrayList<>();
         private final Map<String, List<Envelope>> pipelines = new HashMap<>();
-        private long waitingSince = WorkerSnapshot.NEVER;
+        private long waitingSince = Deadline.NEVER;
         private long recordedAt;
         private int suspects;
         private boolean awaitsSave;
@@ -196,7 +196,7 @@ final class ExchangeHandler {
                 beginCalled();
             }
             long nextTurnAt = beginOldest(request.skipsBacklog() ? 0 : request.limit());
-            long nextCallAt = WorkerSnapshot.NEVER;
+            long nextCallAt = Deadline.NEVER;
             for (String name : workers.calledNames()) {
                 nextCallAt = Math.min(nextCallAt, callAt(workers.find(name)));
             }
@@ -217,7 +217,7 @@ final class ExchangeHandler {
         /** Begins attempts by their deadlines, and returns when the next one is due. */
         private long beginOldest(int limit) {
             DeadlineIndex deadlines = workers.deadlines;
-            long recheckAt = WorkerSnapshot.NEVER;
+            long recheckAt = Deadline.NEVER;
             int unsaved = 0;
             while (deadlines.earliest() <= now && unsaved < MAX_UNSAVED_SKIPPED) {
                 int slot = deadlines.first();
@@ -272,9 +272,9 @@ final class ExchangeHandler {
         /** When a called worker can skip the backlog. A suspect never does, because suspects run one at a time. */
         private long callAt(int slot) {
             if (slot == NameIndex.ABSENT
-                    || workers.dueAt(slot) == WorkerSnapshot.NEVER
+                    || workers.dueAt(slot) == Deadline.NEVER
                     || workers.entry(slot).isSuspect()) {
-                return WorkerSnapshot.NEVER;
+                return Deadline.NEVER;
             }
             String name = workers.name[slot];
             long messageAt = Objects.requireNonNull(workers.firstMessage(slot)).dueAt();
@@ -396,7 +396,7 @@ final class ExchangeHandler {
         return lastHandOutAt;
     }
 
-    void restore(WorkerRosterSnapshot snapshot) {
+    void restore(RosterSnapshot snapshot) {
         homeMember = snapshot.homeMember();
         blockedByCommands = snapshot.blockedByCalls();
         lastHandOutAt = snapshot.lastHandOutAt();

@@ -3,7 +3,7 @@ package dev.dispatch.engine.model;
 import dev.dispatch.engine.model.memory.Tombstones;
 import dev.dispatch.engine.model.roster.NameIndex;
 import dev.dispatch.engine.model.roster.ProcessedCommands;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.Collection;
 import java.util.List;
 import java.util.UUID;

@@ -3,9 +3,9 @@ package dev.dispatch.engine.model;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Envelope;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Failure;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -49,13 +49,13 @@ public final class PresentFailure {
     /** A living worker as a lookup or a query answers it. */
     static WorkerSnapshot describe(EntryColumns workers, int slot) {
         WorkerSnapshot worker = workers.asStored(slot);
-        Failure failure = ofMessage(WorkerEntry.of(worker), workers.firstMessage(slot));
+        Failure failure = ofMessage(worker.entry(), workers.firstMessage(slot));
         return failure == null ? worker : worker.withMessageFailure(failure.message());
     }
 
     /** What a {@code Status} shows for the answer of {@link #describe}; null if the worker is not failing. */
     public static @Nullable String text(WorkerSnapshot worker) {
-        WorkerEntry entry = WorkerEntry.of(worker);
+        WorkerEntry entry = worker.entry();
         return entry.isFailing() ? Objects.requireNonNull(entry.failure()).message() : worker.messageFailure();
     }
 

@@ -89,7 +89,7 @@ final class RosterClock {
         latestTime = Math.max(latestTime, side.latestTime);
     }
 
-    void restore(WorkerRosterSnapshot snapshot) {
+    void restore(RosterSnapshot snapshot) {
         latestTime = snapshot.latestTime();
         offset = snapshot.clockOffset();
     }

@@ -13,8 +13,8 @@ import dev.dispatch.engine.model.mailbox.UsedKeys;
 import dev.dispatch.engine.model.memory.UnsavedMail;
 import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.roster.NameIndex;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.storeless.FollowUps;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.MailSnapshot;
 import dev.dispatch.engine.model.value.Mark;
@@ -22,6 +22,7 @@ import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -542,7 +543,7 @@ public final class RosterMail {
         }
         WorkerSnapshot ended = lastEnded(message.name());
         byte[] state = ended != null && ended.endedAt() >= key.keptSince()
-                ? WorkerEntry.of(ended).lastState()
+                ? ended.entry().lastState()
                 : key.lastState();
         if (state == null && initial != null) {
             state = initial.state();
@@ -676,7 +677,7 @@ public final class RosterMail {
 
     long nextCleanupAt() {
         long expiry = Math.min(keys.nextExpiry(), replies.nextExpiry());
-        return expiry == WorkerSnapshot.NEVER ? expiry : expiry + CLEANUP_DELAY_MILLIS;
+        return expiry == Deadline.NEVER ? expiry : expiry + CLEANUP_DELAY_MILLIS;
     }
 
     /**
@@ -689,8 +690,7 @@ public final class RosterMail {
             mailboxes.reschedule(
                     name,
                     each -> Math.min(
-                            each.dueAt() + millis,
-                            each.attempts() == 0 && !each.isPostponed() ? now : WorkerSnapshot.NEVER));
+                            each.dueAt() + millis, each.attempts() == 0 && !each.isPostponed() ? now : Deadline.NEVER));
             refresh(name);
         }
     }

@@ -8,7 +8,7 @@ import dev.dispatch.engine.model.query.Search;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.query.StateField;
 import dev.dispatch.engine.model.roster.NameIndex;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import java.util.Comparator;
 import java.util.List;
@@ -108,7 +108,7 @@ final class RosterSearch {
             case PAUSED -> has(slot, WorkerEntry::paused);
             case GAVE_UP -> has(slot, WorkerEntry::hasGivenUp);
             case HAS_MESSAGES -> workers.firstMessage(slot) != null;
-            case UNSCHEDULED -> workers.nextTurnAt[slot] == WorkerSnapshot.NEVER;
+            case UNSCHEDULED -> workers.nextTurnAt[slot] == Deadline.NEVER;
             case FAILING -> PresentFailure.hasCause(workers, slot, selection.cause());
             case ENDED -> false;
         };

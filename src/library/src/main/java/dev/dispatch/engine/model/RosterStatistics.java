@@ -7,11 +7,11 @@ import dev.dispatch.engine.model.history.RosterOverview;
 import dev.dispatch.engine.model.mailbox.MailCount;
 import dev.dispatch.engine.model.memory.EntryCounts;
 import dev.dispatch.engine.model.roster.NameIndex;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.WorkerEntry.Failure;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -150,7 +150,7 @@ final class RosterStatistics {
         return activity.rows();
     }
 
-    void restore(WorkerRosterSnapshot snapshot) {
+    void restore(RosterSnapshot snapshot) {
         snapshot.recentlyEnded().forEach(this::recordEnd);
         activity = new Activity(snapshot.activity());
     }

@@ -2,7 +2,7 @@ package dev.dispatch.engine.model;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.roster.NameIndex;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Request;
 import dev.dispatch.engine.model.value.LoadCause;
@@ -244,17 +244,15 @@ final class RunningAttempts {
         }
     }
 
-    /**
-     * The earliest deadline of an attempt that a merge may have revived; {@link WorkerSnapshot#NEVER} if there is none.
-     */
+    /** The earliest deadline of an attempt that a merge may have revived; {@link Deadline#NEVER} if there is none. */
     long earliestRevived() {
         return isMerged
                 ? Arrays.stream(workers.running())
                         .mapToLong(slot -> Math.min(
                                 workers.nextTurnAt[slot],
                                 workers.entry(slot).runningAttempt().since()))
-                        .reduce(WorkerSnapshot.NEVER, Math::min)
-                : WorkerSnapshot.NEVER;
+                        .reduce(Deadline.NEVER, Math::min)
+                : Deadline.NEVER;
     }
 
     void merge(RunningAttempts side) {
@@ -285,7 +283,7 @@ final class RunningAttempts {
         return orphans.values().toArray(Attempt[]::new);
     }
 
-    void restore(WorkerRosterSnapshot snapshot) {
+    void restore(RosterSnapshot snapshot) {
         isMerged = snapshot.isMerged();
         lastPositionAtCrash = snapshot.lastPositionAtCrash();
         stopping.addAll(snapshot.stopping());

@@ -2,7 +2,7 @@ package dev.dispatch.engine.model;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Reply;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.Exchange.Watcher;
 import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.model.value.WorkerEntry;
@@ -30,8 +30,7 @@ final class TurnLoopNotifier {
     private long announced;
 
     /**
-     * The deadline in the answer to the last exchange; {@link WorkerSnapshot#NEVER} if a deadline was deferred since
-     * then.
+     * The deadline in the answer to the last exchange; {@link Deadline#NEVER} if a deadline was deferred since then.
      */
     private long known;
 
@@ -54,7 +53,7 @@ final class TurnLoopNotifier {
 
     void attach(@Nullable Watcher watcher, long knownDeadline) {
         this.watcher = watcher;
-        announced = WorkerSnapshot.NEVER;
+        announced = Deadline.NEVER;
         known = knownDeadline;
         hasAskedForExchange = false;
         answered = null;
@@ -99,7 +98,7 @@ final class TurnLoopNotifier {
     /** Announces this time instead of any earlier deadline, until {@link #stopDeferring}. */
     void deferUntil(long time) {
         notBefore = time;
-        known = WorkerSnapshot.NEVER;
+        known = Deadline.NEVER;
     }
 
     void stopDeferring() {

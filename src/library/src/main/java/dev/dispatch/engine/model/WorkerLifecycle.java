@@ -10,7 +10,7 @@ import static dev.dispatch.engine.model.value.WaitReason.SCHEDULE;
 
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Envelope;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.EntryBuilder;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Mark;
@@ -21,8 +21,8 @@ import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.WaitReason;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Attempt;
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.model.value.WorkerEntry.Failure;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -257,9 +257,9 @@ final class WorkerLifecycle {
      * called {@code Turn.finish}.
      */
     void finish(int slot, WorkerEntry entry, TurnResult result, long now) {
-        commitTurn(slot, entry, result, WorkerSnapshot.NEVER, now);
+        commitTurn(slot, entry, result, Deadline.NEVER, now);
         changes.saveLater(slot);
-        remove(slot, WorkerSnapshot.Cause.FALLEN, now); // the cause of each end by the worker itself
+        remove(slot, WorkerSnapshot.Cause.FINISHED, now);
     }
 
     private void commitTurn(int slot, WorkerEntry entry, TurnResult result, long dueAt, long now) {

@@ -7,10 +7,8 @@ import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.NameIndex;
 import dev.dispatch.engine.model.roster.PackedTable;
 import dev.dispatch.engine.model.roster.ProcessedCommands;
-import dev.dispatch.engine.model.roster.RosterSnapshot;
-import dev.dispatch.engine.model.roster.WorkerLookupResult;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.storeless.MailMerge;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Answer;
 import dev.dispatch.engine.model.value.Exchange.Watcher;
@@ -20,6 +18,8 @@ import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerLookupResult;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -52,8 +52,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>The handlers change a worker only through {@link WorkerLifecycle}, so read that class next. This class builds the
- * parts, and copies their state for a new replica. A part that has replicated state must appear in {@link #extras} and
- * {@link #of}, and usually in {@link #merge}.
+ * parts, and copies their state for a new replica. A part that has replicated state must appear in {@link #snapshot}
+ * and {@link #of}, and usually in {@link #merge}.
  */
 public final class WorkerRoster {
 
@@ -120,7 +120,7 @@ public final class WorkerRoster {
         attempts.finishLoad(cause, now);
         outbox.recoveredAt = cause == LoadCause.START ? 0 : now;
         changes.recordsUntil =
-                cause != LoadCause.START && !saveLog().storedMark().equals(Mark.NONE) ? WorkerSnapshot.NEVER : 0;
+                cause != LoadCause.START && !saveLog().storedMark().equals(Mark.NONE) ? Deadline.NEVER : 0;
     }
 
     // Queries
@@ -260,7 +260,7 @@ public final class WorkerRoster {
 
     /**
      * When the next turn is due, in epoch milliseconds. An empty roster is due when it has expired tombstones or
-     * commands to drop, or else {@link WorkerSnapshot#NEVER}.
+     * commands to drop, or else {@link Deadline#NEVER}.
      */
     public long nextDueAt() {
         long next = size() == 0
@@ -376,7 +376,7 @@ public final class WorkerRoster {
 
     // Replication and merges
 
-    /** The columns that a new replica needs. */
+    /** All that a new replica needs. */
     public RosterSnapshot snapshot() {
         int size = workers.size();
         List<PackedTable.Row> answers = population.processed.rows();
@@ -385,16 +385,11 @@ public final class WorkerRoster {
                 Arrays.copyOf(workers.turns, size),
                 Arrays.copyOf(workers.nextTurnAt, size),
                 Arrays.copyOf(workers.enlistedAt, size),
+                workers.entries(),
                 population.tombstones.columns(),
                 answers.stream().map(row -> new UUID(row.high(), row.low())).toList(),
                 answers.stream().mapToLong(PackedTable.Row::at).toArray(),
-                answers.stream().mapToInt(row -> (int) row.value()).toArray());
-    }
-
-    /** The state that a new replica needs besides the {@link #snapshot}. */
-    public WorkerRosterSnapshot extras() {
-        return new WorkerRosterSnapshot(
-                workers.entries(),
+                answers.stream().mapToInt(row -> (int) row.value()).toArray(),
                 workers.deferred.toLongArray(),
                 changes.snapshot(),
                 lifecycle.isInMinority(),
@@ -420,21 +415,20 @@ public final class WorkerRoster {
     }
 
     /** Restores a replica. The roster takes over the arrays of the snapshot. */
-    public static WorkerRoster of(RosterSnapshot snapshot, WorkerRosterSnapshot extras) {
-        SaveLog log = extras.saves() == null ? null : new SaveLog(extras.saves());
+    public static WorkerRoster of(RosterSnapshot snapshot) {
+        SaveLog log = snapshot.saves() == null ? null : new SaveLog(snapshot.saves());
         WorkerRoster roster = new WorkerRoster(log, new TurnLoopNotifier());
-        roster.workers.load(snapshot);
         roster.population.tombstones.load(snapshot.tombstones());
         roster.population.processed.load(snapshot.commands(), snapshot.commandsAt(), snapshot.answers());
-        roster.workers.restore(extras);
-        roster.mail.restore(extras.mail());
-        roster.lifecycle.setInMinority(extras.isInMinority());
-        roster.clock.restore(extras);
-        roster.changes.recordsUntil = extras.recordsUntil();
-        roster.outbox.recoveredAt = extras.recoveredAt();
-        roster.attempts.restore(extras);
-        roster.exchanges.restore(extras);
-        roster.statistics.restore(extras);
+        roster.workers.restore(snapshot);
+        roster.mail.restore(snapshot.mail());
+        roster.lifecycle.setInMinority(snapshot.isInMinority());
+        roster.clock.restore(snapshot);
+        roster.changes.recordsUntil = snapshot.recordsUntil();
+        roster.outbox.recoveredAt = snapshot.recoveredAt();
+        roster.attempts.restore(snapshot);
+        roster.exchanges.restore(snapshot);
+        roster.statistics.restore(snapshot);
         return roster;
     }
 

@@ -9,8 +9,9 @@ import dev.dispatch.engine.model.query.Search;
 import dev.dispatch.engine.model.query.Search.Result;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.store.tables.FencedTable;
 import dev.dispatch.engine.store.tables.FencedTable.Row;
 import java.time.InstantSource;
@@ -65,9 +66,7 @@ public final class LostRowCheck {
     /** Keeps only what tells the age of a row, because another instance may erase the worker. */
     private static Row canaryOf(RosterId id, WorkerSnapshot worker) {
         WorkerEntry age = new WorkerEntry(
-                new byte[0],
-                WorkerEntry.Deadline.planned(0, 0),
-                WorkerEntry.of(worker).version());
+                new byte[0], Deadline.planned(0, 0), worker.entry().version());
         return new Row(
                 id,
                 new WorkerSnapshot(worker.name(), age, worker.enlistedAt(), worker.turns(), 0, worker.endedAt(), null));

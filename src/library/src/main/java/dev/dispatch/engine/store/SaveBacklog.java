@@ -2,10 +2,9 @@ package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
-import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -60,7 +59,7 @@ final class SaveBacklog {
         RosterCheckpoint.Mail mail = checkpoint.mail();
         long bytes = ROW_BYTES * (mail.removed().size() + mail.keys().size());
         for (WorkerSnapshot worker : checkpoint.workers()) {
-            bytes += ROW_BYTES + WorkerEntry.of(worker).state().length;
+            bytes += ROW_BYTES + worker.entry().state().length;
         }
         for (Envelope envelope : mail.messages()) {
             bytes += ROW_BYTES + envelope.message().body().length;

@@ -3,8 +3,8 @@ package dev.dispatch.engine.testkit;
 import dev.dispatch.engine.call.FollowUpDelivery;
 import dev.dispatch.engine.call.watch.Watches;
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.schedule.Timing;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.turn.CurrentTurn;
 import java.time.Clock;
 import java.time.Duration;
@@ -111,7 +111,7 @@ public final class ManualClock {
     }
 
     private long nextDueAt() {
-        return rosters.stream().mapToLong(ManualRoster::nextDueAt).min().orElse(WorkerSnapshot.NEVER);
+        return rosters.stream().mapToLong(ManualRoster::nextDueAt).min().orElse(Deadline.NEVER);
     }
 
     /** Returns an action that resets the time and all workers to their present state, and closes later watches. */

@@ -16,11 +16,11 @@ import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.CallTimes;
 import dev.dispatch.engine.model.roster.Sender;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Request.Option;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.StateCodec;
@@ -190,7 +190,7 @@ public final class ManualRoster<S> implements KindConnection<S> {
     }
 
     Runnable savepoint() {
-        WorkerRoster copy = WorkerRoster.of(roster.snapshot(), roster.extras());
+        WorkerRoster copy = WorkerRoster.of(roster.snapshot());
         copy.reportEndsTo(this::keepEnd);
         WorkerKind<S> kindBefore = kind;
         Map<String, WorkerSnapshot> endsBefore = Map.copyOf(ends);

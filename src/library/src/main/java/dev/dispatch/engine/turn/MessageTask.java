@@ -3,11 +3,11 @@ package dev.dispatch.engine.turn;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.schedule.Timing;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.TurnResult.Outcome;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.turn.limits.RetryBackoff;
 import dev.dispatch.engine.turn.observation.CauseChain;
@@ -48,7 +48,7 @@ final class MessageTask<S> implements TurnTask<S> {
     MessageTask(WorkerKind<S> kind, WorkerSnapshot worker, LongPredicate isKeyStored) {
         this.kind = kind;
         this.worker = worker;
-        this.entry = WorkerEntry.of(worker);
+        this.entry = worker.entry();
         this.attempt = Objects.requireNonNull(entry.attempt());
         this.envelope = Objects.requireNonNull(attempt.message());
         this.message = envelope.message();

@@ -2,9 +2,8 @@ package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.model.mailbox.StoredOutbox;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Cutoff;
-import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +31,7 @@ final class OutboxCheck {
             WorkerKind<?> kind, WorkerSnapshot worker, StoredOutbox outbox, Committer committer) {
         // A worker that polls with turn.next has no deadline to miss, so it is spared a lookup for each turn
         boolean mayHaveDeadline = kind.receives() || Cutoff.isAtItsTime(worker);
-        return mayHaveDeadline && !WorkerEntry.of(worker).isReceiving() && Cutoff.isNextTurnOf(worker)
+        return mayHaveDeadline && !worker.entry().isReceiving() && Cutoff.isNextTurnOf(worker)
                 ? new OutboxCheck(kind, worker, outbox, committer)
                 : null;
     }

@@ -3,7 +3,7 @@ package dev.dispatch.engine.turn;
 import dev.dispatch.engine.cluster.protocol.RosterQuery.SweepReport;
 import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.model.roster.Sender;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
@@ -81,31 +81,31 @@ final class RosterLink {
 
     private List<BufferedResult> unsentResults = new ArrayList<>();
     private List<BufferedResult> sentResults = new ArrayList<>();
-    private long deliverAt = WorkerSnapshot.NEVER;
+    private long deliverAt = Deadline.NEVER;
 
     // What the roster has said in its answers, announcements and sweeps
 
     private boolean isLoaded;
-    private long nextTurnAt = WorkerSnapshot.NEVER;
-    private long nextCallAt = WorkerSnapshot.NEVER;
+    private long nextTurnAt = Deadline.NEVER;
+    private long nextCallAt = Deadline.NEVER;
     private boolean hasDueSuspect;
 
     /**
      * The earliest deadline that the roster has announced since the last exchange began. An announcement can overtake
      * the answer.
      */
-    private long announcedAt = WorkerSnapshot.NEVER;
+    private long announcedAt = Deadline.NEVER;
 
-    private long oldestAnnouncedAt = WorkerSnapshot.NEVER;
+    private long oldestAnnouncedAt = Deadline.NEVER;
 
     /** Since when the oldest due turn has waited in the roster, as the last answer said. */
-    private long waitingSince = WorkerSnapshot.NEVER;
+    private long waitingSince = Deadline.NEVER;
 
     /** Since when a turn is known to be due, if the roster has not answered since then. */
-    private long unansweredSince = WorkerSnapshot.NEVER;
+    private long unansweredSince = Deadline.NEVER;
 
     /** A roster gets an extra round for the work that a caller has just asked for; see {@link ExchangeRounds}. */
-    private long nextExtraRoundAt = WorkerSnapshot.NEVER;
+    private long nextExtraRoundAt = Deadline.NEVER;
 
     private long lastExtraRoundAt;
 
@@ -136,20 +136,20 @@ final class RosterLink {
     }
 
     /**
-     * When the next exchange is due after this time; {@link WorkerSnapshot#NEVER} if an answer or a free thread must
-     * come first.
+     * When the next exchange is due after this time; {@link Deadline#NEVER} if an answer or a free thread must come
+     * first.
      */
     long nextExchangeAfter(long time) {
         return inFlight != null
-                ? WorkerSnapshot.NEVER
-                : Math.min(deliverAt, isOwn && !hasDueTurns(time) ? nextTurnAt : WorkerSnapshot.NEVER);
+                ? Deadline.NEVER
+                : Math.min(deliverAt, isOwn && !hasDueTurns(time) ? nextTurnAt : Deadline.NEVER);
     }
 
     /** Begins the extra round if it is due. Returns the time of the next one. */
     long advanceExtraRound(long now) {
         if (nextExtraRoundAt <= now || lastExtraRoundAt > now) { // the clock may have stepped back
             lastExtraRoundAt = now;
-            nextExtraRoundAt = WorkerSnapshot.NEVER;
+            nextExtraRoundAt = Deadline.NEVER;
         }
         return nextExtraRoundAt;
     }
@@ -201,14 +201,14 @@ final class RosterLink {
                 epoch,
                 isStopping,
                 instances.clusterTime());
-        deliverAt = WorkerSnapshot.NEVER;
+        deliverAt = Deadline.NEVER;
         needsSync = false;
         latestToken = firstToken;
         if (request != null && request.limit() > 0) {
             skipsInARow = request.skipsBacklog() ? skipsInARow + 1 : 0;
         }
-        oldestAnnouncedAt = WorkerSnapshot.NEVER;
-        announcedAt = WorkerSnapshot.NEVER;
+        oldestAnnouncedAt = Deadline.NEVER;
+        announcedAt = Deadline.NEVER;
         return inFlight;
     }
 
@@ -248,7 +248,7 @@ final class RosterLink {
             nextCallAt = answer.nextCallAt();
             hasDueSuspect = answer.hasSuspect();
             waitingSince = answer.waitingSince();
-            unansweredSince = WorkerSnapshot.NEVER;
+            unansweredSince = Deadline.NEVER;
             inFlight = null;
             sentResults.clear();
             needsSync |= overdue != null;
@@ -368,7 +368,7 @@ final class RosterLink {
 
     /** How long the oldest due turn has been unable to begin, in milliseconds. Must be called about once a second. */
     long sampleLongestWait(long now) {
-        unansweredSince = isOwn && nextTurnAt <= now ? Math.min(unansweredSince, now) : WorkerSnapshot.NEVER;
+        unansweredSince = isOwn && nextTurnAt <= now ? Math.min(unansweredSince, now) : Deadline.NEVER;
         long inRoster = isOwn ? now - Math.min(now, Math.min(waitingSince, unansweredSince)) : 0;
         return Math.max(inRoster, attempts.longestWait(now));
     }

@@ -3,7 +3,7 @@ package dev.dispatch.engine.turn;
 import dev.dispatch.engine.cluster.Delay;
 import dev.dispatch.engine.cluster.Rosters;
 import dev.dispatch.engine.cluster.protocol.RosterQuery.SweepReport;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -211,7 +211,7 @@ final class RosterLinks {
 
     /** Begins the extra rounds that are due. Returns the time of the next one. */
     long advanceExtraRounds(long now) {
-        long next = WorkerSnapshot.NEVER;
+        long next = Deadline.NEVER;
         for (RosterLink link : byKey.values()) {
             next = Math.min(next, link.advanceExtraRound(now));
         }
@@ -219,7 +219,7 @@ final class RosterLinks {
     }
 
     long nextExchangeAfter(long time) {
-        long next = WorkerSnapshot.NEVER;
+        long next = Deadline.NEVER;
         for (RosterLink link : byKey.values()) {
             next = Math.min(next, link.nextExchangeAfter(time));
         }

@@ -4,15 +4,15 @@ import dev.dispatch.engine.cluster.Delay;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.schedule.Timing;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResult.Outcome;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.engine.state.StateCodec.Decoded;
 import dev.dispatch.engine.state.UnplacedFieldsException;
@@ -114,7 +114,7 @@ final class RunningTurn<S> implements Turn {
         this.rosterKey = rosterKey;
         this.kind = kind;
         this.worker = worker;
-        this.entry = WorkerEntry.of(worker);
+        this.entry = worker.entry();
         this.attempt = Objects.requireNonNull(entry.attempt());
         this.withdrawn = withdrawn;
         this.clock = clock;
@@ -244,7 +244,7 @@ final class RunningTurn<S> implements Turn {
             loss = "The last state is not kept: " + CauseChain.of(e).message();
             kind.observer().failures().log(name(), "has finished the worker. " + loss);
         }
-        end(new Ending(Outcome.FINISHED, entry, WorkerSnapshot.NEVER, loss), state, collectEffects(clock.millis()));
+        end(new Ending(Outcome.FINISHED, entry, Deadline.NEVER, loss), state, collectEffects(clock.millis()));
     }
 
     /** Collects what a successful attempt commits besides its state. Returns null if there is nothing. */

@@ -1,15 +1,15 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.schedule.At;
 import dev.dispatch.engine.model.schedule.CronStepException;
 import dev.dispatch.engine.model.schedule.DeadlineCheck;
 import dev.dispatch.engine.model.schedule.Timing;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.ScheduleType;
 import dev.dispatch.engine.model.value.TurnResult.Outcome;
 import dev.dispatch.engine.model.value.WaitReason;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.turn.limits.RetryBackoff;
 import dev.dispatch.worker.GiveUpHandler;
 import dev.dispatch.worker.Workers;
@@ -38,7 +38,7 @@ final class ScheduledTask<S> implements TurnTask<S> {
     ScheduledTask(WorkerKind<S> kind, WorkerSnapshot worker) {
         this.kind = kind;
         this.worker = worker;
-        this.entry = WorkerEntry.of(worker);
+        this.entry = worker.entry();
         this.attemptDueAt = Objects.requireNonNull(entry.attempt()).dueAt();
         this.deadline = entry.deadline(attemptDueAt);
     }
@@ -168,7 +168,7 @@ final class ScheduledTask<S> implements TurnTask<S> {
         Deadline next = timing.afterTurn(deadline, now);
         // A new time gives a turn even if that time is not later, for example for the next step of an order
         boolean hasNewTime =
-                timing instanceof At && next.at() == WorkerSnapshot.NEVER && kind.hasChangedSchedule(worker, after);
+                timing instanceof At && next.at() == Deadline.NEVER && kind.hasChangedSchedule(worker, after);
         return hasNewTime ? timing.afterEnlistment(now, 0) : next;
     }
 

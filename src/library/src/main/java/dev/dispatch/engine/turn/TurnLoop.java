@@ -12,10 +12,10 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.mailbox.StoredOutbox;
 import dev.dispatch.engine.model.roster.Sender;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.time.Loop;
 import dev.dispatch.engine.turn.limits.CallBudget;
 import dev.dispatch.engine.turn.limits.ExchangeRounds;
@@ -387,7 +387,7 @@ public final class TurnLoop<S> {
     private List<RunningTurn<S>> createTurns(RosterLink link, Exchange exchange, Exchange.Answer answer) {
         List<RunningTurn<S>> turns = new ArrayList<>(answer.due().size());
         for (WorkerSnapshot worker : answer.due()) {
-            WorkerEntry.Attempt attempt = WorkerEntry.of(worker).runningAttempt();
+            WorkerEntry.Attempt attempt = worker.entry().runningAttempt();
             LongPredicate isKeyStored = prefetchKey(attempt.isRepeat() ? null : attempt.message());
             RunningTurn<S> turn = new RunningTurn<>(
                     kind, link.key, worker, link.attempts.withdrawn, isKeyStored, clock, client.nanoTime(), null);

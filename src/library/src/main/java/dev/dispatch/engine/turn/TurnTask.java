@@ -1,9 +1,9 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.TurnResult.Outcome;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.turn.observation.CauseChain;
 import dev.dispatch.worker.Turn;
 import org.jspecify.annotations.Nullable;

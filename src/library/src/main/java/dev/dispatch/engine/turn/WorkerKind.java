@@ -1,11 +1,11 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.schedule.Timing;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.StateCodec;
@@ -229,7 +229,7 @@ public record WorkerKind<S>(
 
     /** The schedule of a worker. Throws what the codec or the application throws. */
     public Timing scheduleOf(WorkerSnapshot living) {
-        return timing(codec.read(WorkerEntry.of(living).state()).state());
+        return timing(codec.read(living.entry().state()).state());
     }
 
     /** Whether the next state of a worker has another schedule. A deploy or the clock does not count. */
@@ -286,12 +286,12 @@ public record WorkerKind<S>(
      * a state that was not kept.
      */
     public Decoded<S> read(WorkerSnapshot worker) {
-        String loss = WorkerEntry.of(worker).whyStateIsLost();
+        String loss = worker.entry().whyStateIsLost();
         if (loss != null) {
             throw new UnreadableStateException(name, worker.name(), new IllegalStateException(loss));
         }
         try {
-            return codec.read(WorkerEntry.of(worker).state());
+            return codec.read(worker.entry().state());
         } catch (IllegalStateException e) {
             throw new UnreadableStateException(name, worker.name(), e);
         }

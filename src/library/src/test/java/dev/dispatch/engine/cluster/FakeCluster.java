@@ -22,10 +22,9 @@ import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.instances.PermitSource;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
-import dev.dispatch.engine.model.value.WorkerEntry;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.AbstractMap.SimpleEntry;
@@ -96,7 +95,7 @@ public final class FakeCluster {
     }
 
     public static RosterCommand<Integer> enlistCommand(String name) {
-        NewWorker worker = new NewWorker(name, new byte[] {'1'}, WorkerEntry.Deadline.planned(WorkerSnapshot.NEVER, 1));
+        NewWorker worker = new NewWorker(name, new byte[] {'1'}, Deadline.planned(Deadline.NEVER, 1));
         return new WorkerCommand.EnlistWorkers(UUID.randomUUID(), NewWorkers.of(List.of(worker)), 1);
     }
 

@@ -22,13 +22,13 @@ import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.query.Order;
 import dev.dispatch.engine.model.query.Search;
 import dev.dispatch.engine.model.query.Selection;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Acknowledgment;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RejectedWorker;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.StateChange;
-import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.testing.TestSettings;
 import dev.dispatch.worker.WorkersUnavailableException;
@@ -209,10 +209,10 @@ class ReplicatingClientTests {
                 UUID.randomUUID(),
                 read.name(),
                 read.enlistedAt(),
-                WorkerEntry.of(read).revision(),
+                read.entry().revision(),
                 new byte[] {'2'},
                 StateChange.OTHER_TURN,
-                new WorkerEntry.Deadline(5, 1, 5),
+                new Deadline(5, 1, 5),
                 2);
     }
 

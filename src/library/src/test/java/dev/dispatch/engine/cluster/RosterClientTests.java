@@ -8,7 +8,7 @@ import dev.dispatch.engine.cluster.protocol.RosterCommand;
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.query.Search;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.TestWorkers;
 import dev.dispatch.worker.WorkersUnavailableException;

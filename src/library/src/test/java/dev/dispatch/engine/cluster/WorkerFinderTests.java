@@ -16,10 +16,9 @@ import dev.dispatch.engine.model.query.SearchText;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.query.StateField;
 import dev.dispatch.engine.model.roster.CallTimes;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
-import dev.dispatch.engine.model.value.WorkerEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -86,8 +85,7 @@ class WorkerFinderTests {
 
     private void enlist(int number, String text) {
         String name = "%05d".formatted(number);
-        NewWorker worker =
-                new NewWorker(name, text.getBytes(UTF_8), WorkerEntry.Deadline.planned(WorkerSnapshot.NEVER, 1));
+        NewWorker worker = new NewWorker(name, text.getBytes(UTF_8), Deadline.planned(Deadline.NEVER, 1));
         client.change(name, new WorkerCommand.EnlistWorkers(UUID.randomUUID(), NewWorkers.of(List.of(worker)), 1));
     }
 

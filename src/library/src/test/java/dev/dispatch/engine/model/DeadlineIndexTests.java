@@ -2,12 +2,12 @@ package dev.dispatch.engine.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.EntryBuilder;
 import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.WaitReason;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.testing.Slow;
 import java.util.Comparator;
 import java.util.SplittableRandom;
@@ -39,7 +39,7 @@ class DeadlineIndexTests {
                 workers.set(slot, changed.build());
             }
             assertFirst(-1);
-            if (workers.deadlines.earliest() != WorkerSnapshot.NEVER) {
+            if (workers.deadlines.earliest() != Deadline.NEVER) {
                 int first = workers.deadlines.first();
                 workers.deadlines.skip(first);
                 assertFirst(first);
@@ -58,7 +58,7 @@ class DeadlineIndexTests {
                             assertThat(workers.deadlines.first()).isEqualTo(slot);
                             assertThat(workers.deadlines.earliest()).isEqualTo(dueAt(slot));
                         },
-                        () -> assertThat(workers.deadlines.earliest()).isEqualTo(WorkerSnapshot.NEVER));
+                        () -> assertThat(workers.deadlines.earliest()).isEqualTo(Deadline.NEVER));
     }
 
     private long dueAt(int slot) {

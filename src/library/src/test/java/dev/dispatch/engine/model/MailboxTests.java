@@ -14,7 +14,7 @@ import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.roster.Sender;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.LoadCause;
@@ -29,7 +29,7 @@ import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResult.Outcome;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MailboxTests {
 
     private static final long HOURS = 7_200_000;
-    private static final Deadline NEVER = Deadline.planned(WorkerSnapshot.NEVER, 1);
+    private static final Deadline NEVER = Deadline.planned(Deadline.NEVER, 1);
     private static final NewWorker ADA = new NewWorker("Ada", new byte[0], NEVER);
 
     private WorkerRoster roster = new WorkerRoster();
@@ -68,7 +68,7 @@ class MailboxTests {
     }
 
     private WorkerRoster copy() {
-        return WorkerRoster.of(roster.snapshot(), roster.extras());
+        return WorkerRoster.of(roster.snapshot());
     }
 
     private int send(String text) {
@@ -98,7 +98,7 @@ class MailboxTests {
     }
 
     private WorkerEntry begin() {
-        return WorkerEntry.of(exchange(1).get(0));
+        return exchange(1).get(0).entry();
     }
 
     /** Ends an attempt. A success appends the message to the state, and has a follow-up. */
@@ -436,8 +436,8 @@ class MailboxTests {
     void storedRetryDoesNotWaitForTheClockOfAFormerOwner() {
         long ahead = now + 3_600_000;
         Message message = new Message(UUID.randomUUID(), "Ada", "a", new byte[0], null, ahead, null, null);
-        roster.restore(new WorkerSnapshot(
-                "Ada", new WorkerEntry(new byte[0], NEVER, ahead), 1, 0, WorkerSnapshot.NEVER, 0, null));
+        roster.restore(
+                new WorkerSnapshot("Ada", new WorkerEntry(new byte[0], NEVER, ahead), 1, 0, Deadline.NEVER, 0, null));
         roster.mail()
                 .restore(new Envelope(message, 1, Envelope.Status.WAITING, ahead).failed("No", ahead + 500, ahead));
 
@@ -592,7 +592,7 @@ class MailboxTests {
         send("b");
         end(begin(), Outcome.GAVE_UP);
 
-        roster.extras()
+        roster.snapshot()
                 .mail()
                 .messages()
                 .forEach(each -> roster.mail().forward(each.message(), ADA, KeyCheck.NONE, 10, now));

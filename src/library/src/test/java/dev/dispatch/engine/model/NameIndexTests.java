@@ -3,8 +3,9 @@ package dev.dispatch.engine.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.roster.NameIndex;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -66,7 +67,7 @@ class NameIndexTests {
     }
 
     private static WorkerSnapshot worker(String name, long now) {
-        WorkerEntry entry = new WorkerEntry(new byte[0], WorkerEntry.Deadline.planned(now, 1), now);
+        WorkerEntry entry = new WorkerEntry(new byte[0], Deadline.planned(now, 1), now);
         return new WorkerSnapshot(name, entry, now, 0, now, 0, null);
     }
 

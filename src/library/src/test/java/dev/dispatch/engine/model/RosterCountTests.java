@@ -9,7 +9,7 @@ import dev.dispatch.engine.model.mailbox.MailCount;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.Sender;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Request.Option;
 import dev.dispatch.engine.model.value.NewWorker;
@@ -20,7 +20,7 @@ import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResult.Outcome;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.time.Instant;
 import java.util.List;
 import java.util.Random;
@@ -86,7 +86,7 @@ class RosterCountTests {
                         .ifPresent(dead -> roster.mailOperations().retry(dead.message(), null, 5, now));
             case 9 -> {
                 otherSide = roster;
-                roster = WorkerRoster.of(roster.snapshot(), roster.extras());
+                roster = WorkerRoster.of(roster.snapshot());
             }
             case 10 -> roster = WorkerRoster.merge(otherSide, roster);
             default -> exchange();
@@ -117,7 +117,7 @@ class RosterCountTests {
     }
 
     private TurnResult result(WorkerSnapshot worker) {
-        WorkerEntry.Attempt attempt = WorkerEntry.of(worker).runningAttempt();
+        WorkerEntry.Attempt attempt = worker.entry().runningAttempt();
         Outcome outcome = oneOf(OUTCOMES);
         boolean fails = outcome == Outcome.FAILED || outcome == Outcome.GAVE_UP;
         return new TurnResult(
@@ -135,10 +135,10 @@ class RosterCountTests {
     }
 
     private RosterCount scan() {
-        List<WorkerEntry> entries = List.of(roster.extras().entries());
+        List<WorkerEntry> entries = List.of(roster.snapshot().entries());
         long bytes = roster.bookkeepingBytes() + roster.mail().heapBytes();
         for (WorkerSnapshot worker : roster.living()) {
-            bytes += heapBytes(worker) + (WorkerEntry.of(worker).failure() == null ? 0 : RosterBytes.DETAIL_BYTES);
+            bytes += heapBytes(worker) + (worker.entry().failure() == null ? 0 : RosterBytes.DETAIL_BYTES);
         }
         for (WorkerSnapshot ended : roster.recentlyEnded()) {
             bytes += heapBytes(ended) + RosterBytes.DETAIL_BYTES;
@@ -153,14 +153,14 @@ class RosterCountTests {
     }
 
     private boolean isFailing(WorkerSnapshot worker) {
-        return WorkerEntry.of(worker).isFailing()
+        return worker.entry().isFailing()
                 || roster.mailOperations().mailbox(worker.name()).stream()
                         .limit(1)
                         .anyMatch(first -> first.attempts() > 0);
     }
 
     private static long heapBytes(WorkerSnapshot worker) {
-        WorkerEntry entry = WorkerEntry.of(worker);
+        WorkerEntry entry = worker.entry();
         return RosterBytes.ofWorker(worker.name(), entry.state())
                 + (entry.failure() == null ? 0 : entry.failure().message().length())
                 + (long) History.LINE_BYTES * Math.max(0, History.length(entry.history()) - 1);

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.SaveLog.Comparison;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Acknowledgment;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.RejectedWorker;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
-import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -29,7 +29,7 @@ class SaveLogTests {
                 .enlist(
                         UUID.randomUUID(),
                         NewWorkers.of(Stream.of(names)
-                                .map(name -> new NewWorker(name, new byte[] {1}, WorkerEntry.Deadline.planned(1, 1)))
+                                .map(name -> new NewWorker(name, new byte[] {1}, Deadline.planned(1, 1)))
                                 .toList()),
                         1);
     }
@@ -49,7 +49,7 @@ class SaveLogTests {
     }
 
     private WorkerRoster backup() {
-        return WorkerRoster.of(owner.snapshot(), owner.extras());
+        return WorkerRoster.of(owner.snapshot());
     }
 
     @Test

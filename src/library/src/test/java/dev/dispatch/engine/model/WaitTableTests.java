@@ -7,7 +7,7 @@ import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.Sender;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.LoadCause;
 import dev.dispatch.engine.model.value.Mark;
@@ -19,7 +19,7 @@ import dev.dispatch.engine.model.value.TurnResult.Outcome;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WaitReason;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.store.tables.SimulatedRows;
 import dev.dispatch.worker.Status;
 import java.time.Instant;
@@ -190,7 +190,7 @@ class WaitTableTests {
                 roster = WorkerRoster.stored(Mark.NONE, 1);
                 roster.restore(new WorkerSnapshot(
                         NAME,
-                        SimulatedRows.stored(WorkerEntry.of(last)),
+                        SimulatedRows.stored(last.entry()),
                         last.enlistedAt(),
                         last.turns(),
                         last.nextTurnAt(),
@@ -227,7 +227,7 @@ class WaitTableTests {
     }
 
     private void failOver() {
-        roster = WorkerRoster.of(roster.snapshot(), roster.extras());
+        roster = WorkerRoster.of(roster.snapshot());
         process = UUID.randomUUID();
         exchange(0);
     }
@@ -286,6 +286,6 @@ class WaitTableTests {
     }
 
     private WorkerEntry entry() {
-        return WorkerEntry.of(worker());
+        return worker().entry();
     }
 }

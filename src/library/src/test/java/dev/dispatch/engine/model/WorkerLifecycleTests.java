@@ -3,9 +3,9 @@ package dev.dispatch.engine.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.NewWorker;
-import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import org.junit.jupiter.api.Test;
 
 class WorkerLifecycleTests {
@@ -16,7 +16,7 @@ class WorkerLifecycleTests {
 
     @Test
     void eventThatIsNotAllowedChangesNothing() {
-        NewWorker ada = new NewWorker("Ada", new byte[0], WorkerEntry.Deadline.planned(1_000, 1));
+        NewWorker ada = new NewWorker("Ada", new byte[0], Deadline.planned(1_000, 1));
         workers.add(lifecycle.enlist(ada, 1, 1));
         lifecycle.pause(0, workers.entry(0), 2);
         WorkerSnapshot paused = workers.asStored(0);

@@ -3,12 +3,11 @@ package dev.dispatch.engine.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.query.Selection;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.StateChange;
-import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
@@ -59,7 +58,7 @@ class WorkerMergeTests {
 
     private static String ada(WorkerRoster roster) {
         WorkerSnapshot ada = roster.find("Ada");
-        return ada == null ? "gone" : WorkerEntry.of(ada).paused() ? "paused" : "running";
+        return ada == null ? "gone" : ada.entry().paused() ? "paused" : "running";
     }
 
     private static List<String> adaInBothOrders(WorkerRoster a, WorkerRoster b) {
@@ -67,7 +66,7 @@ class WorkerMergeTests {
     }
 
     private static WorkerRoster copy(WorkerRoster roster) {
-        return WorkerRoster.of(roster.snapshot(), roster.extras());
+        return WorkerRoster.of(roster.snapshot());
     }
 
     private static void enlist(WorkerRoster roster, Stream<String> names, long now) {

@@ -10,7 +10,7 @@ import dev.dispatch.engine.model.history.RosterOverview;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
 import dev.dispatch.engine.model.roster.Sender;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Answer;
 import dev.dispatch.engine.model.value.LoadCause;
@@ -23,7 +23,7 @@ import dev.dispatch.engine.model.value.StateChange;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -115,7 +115,7 @@ class WorkerRosterTests {
                 watcher);
         nextToken += limit + 1;
         for (WorkerSnapshot worker : answer.due()) {
-            turnKeys.put(token(worker), WorkerEntry.of(worker).runningAttempt().turnKey());
+            turnKeys.put(token(worker), worker.entry().runningAttempt().turnKey());
         }
         return answer;
     }
@@ -128,7 +128,7 @@ class WorkerRosterTests {
     }
 
     private static long token(WorkerSnapshot worker) {
-        return Objects.requireNonNull(WorkerEntry.of(worker).attempt()).token();
+        return Objects.requireNonNull(worker.entry().attempt()).token();
     }
 
     private TurnResult result(
@@ -148,7 +148,7 @@ class WorkerRosterTests {
     }
 
     private WorkerEntry entry(String name) {
-        return (WorkerEntry) Objects.requireNonNull(roster.find(name)).state();
+        return Objects.requireNonNull(roster.find(name)).entry();
     }
 
     private String stateOf(String name) {
@@ -181,13 +181,12 @@ class WorkerRosterTests {
                 0,
                 List.of(result("Ada", begin(METROPOLIS), state("sent"), due(now), "", TurnResult.Outcome.FINISHED, 9)));
 
-        WorkerSnapshot ended = WorkerRoster.of(roster.snapshot(), roster.extras())
-                .recentlyEnded()
-                .get(0);
+        WorkerSnapshot ended =
+                WorkerRoster.of(roster.snapshot()).recentlyEnded().get(0);
 
-        assertThat(ended.cause()).isEqualTo(WorkerSnapshot.Cause.FALLEN);
-        assertThat(WorkerEntry.of(ended).state()).isEqualTo(state("sent"));
-        assertThat(History.write(WorkerEntry.of(ended).history()))
+        assertThat(ended.cause()).isEqualTo(WorkerSnapshot.Cause.FINISHED);
+        assertThat(ended.entry().state()).isEqualTo(state("sent"));
+        assertThat(History.write(ended.entry().history()))
                 .isEqualTo(
                         "1100\t9\tFINISHED\t1\tweb-1\t\t\t100\n1000\t0\tLOST\t1\tweb-1\t\t\t0\n1000\t7\tFAILED\t1\tweb-1\t\tdown\t0");
     }
@@ -212,8 +211,7 @@ class WorkerRosterTests {
                     .toList();
             exchange(GOTHAM, 0, failures);
         }
-        assertThat(roster.living())
-                .allMatch(each -> History.length(WorkerEntry.of(each).history()) == 3);
+        assertThat(roster.living()).allMatch(each -> History.length(each.entry().history()) == 3);
 
         roster.terminate(UUID.randomUUID(), Selection.ALL, now);
         assertThat(roster.recentlyEnded()).hasSizeBetween(40, 100);
@@ -248,7 +246,7 @@ class WorkerRosterTests {
         enlist("Ada", "Bob", "Cid");
         now = 150_000;
         WorkerSnapshot first = exchange(GOTHAM, 1, List.of()).due().get(0);
-        exchange(GOTHAM, 0, List.of(success(first.name(), token(first), "done", WorkerSnapshot.NEVER)));
+        exchange(GOTHAM, 0, List.of(success(first.name(), token(first), "done", Deadline.NEVER)));
 
         for (int look = 0; look < 2; look++) { // a look changes nothing
             assertThat(RosterOverview.minutes(List.of(roster.overview(now)), now)
@@ -282,7 +280,7 @@ class WorkerRosterTests {
     void copyOrMergedRosterIsNotServedUntilTheNextExchange() {
         exchange(GOTHAM, 10, List.of());
         assertThat(roster.isServedBy(GOTHAM)).isTrue();
-        WorkerRoster copy = WorkerRoster.of(roster.snapshot(), roster.extras());
+        WorkerRoster copy = WorkerRoster.of(roster.snapshot());
         assertThat(copy.isServedBy(GOTHAM)).isFalse();
 
         roster = WorkerRoster.merge(roster, copy);
@@ -339,7 +337,7 @@ class WorkerRosterTests {
     void eachAttemptOfTheFirstTurnGetsTheTraceAndNoLaterOne() {
         enlistTraced("Ada", "first");
         enlistTraced("Ada", "of a taken name");
-        roster = WorkerRoster.of(roster.snapshot(), roster.extras());
+        roster = WorkerRoster.of(roster.snapshot());
 
         long token = begin(GOTHAM);
         assertThat(entry("Ada").attempt()).returns("first", WorkerEntry.Attempt::trace);
@@ -350,7 +348,7 @@ class WorkerRosterTests {
         begin(GOTHAM);
 
         assertThat(entry("Ada").attempt()).returns(null, WorkerEntry.Attempt::trace);
-        assertThat(roster.extras().traces()).isEmpty();
+        assertThat(roster.snapshot().traces()).isEmpty();
     }
 
     @Test
@@ -407,11 +405,11 @@ class WorkerRosterTests {
         enlistTraced("Ada", "finishes");
         exchange(GOTHAM, 0, List.of(result("Ada", begin(GOTHAM), null, due(now), "", TurnResult.Outcome.FINISHED, 7)));
         enlistTraced("Bob", "is terminated");
-        assertThat(roster.extras().traces()).containsExactly("is terminated");
+        assertThat(roster.snapshot().traces()).containsExactly("is terminated");
 
         roster.terminate(UUID.randomUUID(), Selection.of("Bob"), now);
 
-        assertThat(roster.extras().traces()).isEmpty();
+        assertThat(roster.snapshot().traces()).isEmpty();
     }
 
     @Test
@@ -421,10 +419,10 @@ class WorkerRosterTests {
         assertThat(exchange(GOTHAM, 10, List.of(), token).due()).isEmpty();
 
         turnKeys.put(token + 7, entry("Ada").runningAttempt().turnKey()); // only the token is wrong
-        exchange(GOTHAM, 10, List.of(success("Ada", token + 7, "forged", WorkerSnapshot.NEVER)), token);
+        exchange(GOTHAM, 10, List.of(success("Ada", token + 7, "forged", Deadline.NEVER)), token);
         assertThat(stateOf("Ada")).isEqualTo("new");
-        exchange(GOTHAM, 10, List.of(success("Ada", token, "done", WorkerSnapshot.NEVER)));
-        exchange(GOTHAM, 10, List.of(success("Ada", token, "again", WorkerSnapshot.NEVER)));
+        exchange(GOTHAM, 10, List.of(success("Ada", token, "done", Deadline.NEVER)));
+        exchange(GOTHAM, 10, List.of(success("Ada", token, "again", Deadline.NEVER)));
         assertThat(stateOf("Ada")).isEqualTo("done");
         assertThat(roster.find("Ada")).returns(1, WorkerSnapshot::turns);
     }
@@ -435,7 +433,7 @@ class WorkerRosterTests {
         WorkerRoster backup = copy();
         update("Ada", "updated");
         long token = begin(GOTHAM);
-        TurnResult ofOwner = success("Ada", token, "done", WorkerSnapshot.NEVER);
+        TurnResult ofOwner = success("Ada", token, "done", Deadline.NEVER);
 
         roster = backup;
         nextToken = token;
@@ -478,7 +476,7 @@ class WorkerRosterTests {
         Answer answer = exchange(GOTHAM, 0, List.of(), frozen);
         assertThat(answer.revoked()).containsExactly(frozen);
         exchange(GOTHAM, 0, List.of(success("Ada", frozen, "stale", now)));
-        exchange(METROPOLIS, 10, List.of(success("Ada", token, "done", WorkerSnapshot.NEVER)));
+        exchange(METROPOLIS, 10, List.of(success("Ada", token, "done", Deadline.NEVER)));
         assertThat(stateOf("Ada")).isEqualTo("done");
     }
 
@@ -494,7 +492,7 @@ class WorkerRosterTests {
                 now += 10_000;
                 due = exchange(process, 10, List.of()).due();
             }
-            assertThat(WorkerEntry.of(due.get(0)).crashes()).isEqualTo(losses - 1);
+            assertThat(due.get(0).entry().crashes()).isEqualTo(losses - 1);
         }
         processes = Set.of(GOTHAM);
         assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
@@ -514,7 +512,7 @@ class WorkerRosterTests {
         long old = begin(GOTHAM);
         roster.terminate(UUID.randomUUID(), Selection.of("Ada"), now);
         enlist("Ada");
-        roster = WorkerRoster.of(roster.snapshot(), roster.extras());
+        roster = WorkerRoster.of(roster.snapshot());
 
         Answer answer = exchange(GOTHAM, 10, List.of(), old);
         assertThat(answer.due()).isEmpty();
@@ -607,7 +605,7 @@ class WorkerRosterTests {
         enlist("Ada");
         long token = begin(GOTHAM);
         roster.commands().control(UUID.randomUUID(), Selections.containing("ada"), Control.RUN, now);
-        assertThat(exchange(GOTHAM, 10, List.of(success("Ada", token, "done", WorkerSnapshot.NEVER)))
+        assertThat(exchange(GOTHAM, 10, List.of(success("Ada", token, "done", Deadline.NEVER)))
                         .due())
                 .hasSize(1);
     }
@@ -628,7 +626,7 @@ class WorkerRosterTests {
     @Test
     void mergeKeepsTheLaterStateAndUsesNoNumberAgain() {
         enlist("Ada", "Bob");
-        WorkerRoster other = WorkerRoster.of(roster.snapshot(), roster.extras());
+        WorkerRoster other = WorkerRoster.of(roster.snapshot());
         WorkerRoster first = roster;
         for (WorkerRoster side : List.of(first, other)) {
             roster = side;
@@ -638,7 +636,7 @@ class WorkerRosterTests {
                     0,
                     exchange(GOTHAM, 10, List.of()).due().stream()
                             .filter(due -> side == other || due.name().equals("Bob"))
-                            .map(due -> success(due.name(), token(due), "at " + now, WorkerSnapshot.NEVER))
+                            .map(due -> success(due.name(), token(due), "at " + now, Deadline.NEVER))
                             .toList());
         }
         for (WorkerRoster merged : List.of(WorkerRoster.merge(first, other), WorkerRoster.merge(other, first))) {
@@ -670,7 +668,7 @@ class WorkerRosterTests {
     }
 
     private WorkerRoster copy() {
-        return WorkerRoster.of(roster.snapshot(), roster.extras());
+        return WorkerRoster.of(roster.snapshot());
     }
 
     private void load() {
@@ -905,7 +903,7 @@ class WorkerRosterTests {
         assertThat(roster.find("Ada")).returns(now, WorkerSnapshot::nextTurnAt);
         processes = Set.of(GOTHAM);
 
-        exchange(GOTHAM, 0, List.of(success("Ada", begin(GOTHAM), "done", WorkerSnapshot.NEVER)));
+        exchange(GOTHAM, 0, List.of(success("Ada", begin(GOTHAM), "done", Deadline.NEVER)));
 
         begin(GOTHAM);
     }
@@ -933,7 +931,7 @@ class WorkerRosterTests {
     void workerThatGivesUpRightAfterAMoveIsReportedToItsNewHome() {
         enlist("Ada");
         TurnResult last = result("Ada", begin(GOTHAM), null, due(now), "down", TurnResult.Outcome.GAVE_UP, 1);
-        roster = WorkerRoster.of(roster.snapshot(), roster.extras());
+        roster = WorkerRoster.of(roster.snapshot());
 
         exchange(GOTHAM, 0, List.of(last));
 

@@ -28,7 +28,7 @@ import dev.dispatch.engine.model.query.Paging;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.roster.Sender;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
@@ -36,8 +36,7 @@ import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
-import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.dialect.Dialects;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
@@ -269,8 +268,8 @@ class WorkerStoreTests {
         List<TurnResult> results = exchange(roster(id), HERE, count, List.of()).stream()
                 .map(worker -> new TurnResult(
                         worker.name(),
-                        Objects.requireNonNull(WorkerEntry.of(worker).attempt()).token(),
-                        Objects.requireNonNull(WorkerEntry.of(worker).attempt()).turnKey(),
+                        Objects.requireNonNull(worker.entry().attempt()).token(),
+                        Objects.requireNonNull(worker.entry().attempt()).turnKey(),
                         new byte[] {'2'},
                         Deadline.chosen(0, 1),
                         "",
@@ -375,8 +374,7 @@ class WorkerStoreTests {
         enlist(FIRST, "new", 1);
         loop.requestSave(FIRST.kind(), FIRST.key());
         loop.step(false);
-        cluster.put(
-                FIRST, WorkerRoster.of(roster(FIRST).snapshot(), roster(FIRST).extras()));
+        cluster.put(FIRST, WorkerRoster.of(roster(FIRST).snapshot()));
         sql.update("UPDATE dispatch_workers SET state = '0'");
 
         saveRest();

@@ -14,7 +14,6 @@ import dev.dispatch.engine.cluster.protocol.RosterCommand;
 import dev.dispatch.engine.model.schedule.WallClock;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
-import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.turn.deploy.ScheduleReview;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.worker.Schedule;
@@ -313,7 +312,7 @@ class CorrectedDeadlineTests {
         loop.pass(10_000);
 
         assertThat(turns).isEmpty();
-        assertThat(Objects.requireNonNull(WorkerEntry.of(loop.ada()).failure()).message())
+        assertThat(Objects.requireNonNull(loop.ada().entry().failure()).message())
                 .contains("use every");
     }
 }

@@ -7,9 +7,9 @@ import static org.mockito.Mockito.mock;
 
 import dev.dispatch.engine.beans.TurnRollbackInterceptor;
 import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Worker;
 import java.io.IOException;
@@ -112,8 +112,7 @@ class FollowUpTests {
     @ParameterizedTest
     @ValueSource(ints = {16, TurnRequests.MAX_FOLLOW_UPS})
     void followUpsAreBoundedInBytesAndInNumber(int fitting) {
-        NewWorker worker =
-                new NewWorker("Bob", new byte[fitting == 16 ? 1 << 20 : 1], WorkerEntry.Deadline.planned(0, 1));
+        NewWorker worker = new NewWorker("Bob", new byte[fitting == 16 ? 1 << 20 : 1], Deadline.planned(0, 1));
         OutboxRow row = new OutboxRow(0, new RosterId("mails", 0), OutboxRow.Operation.ENLIST, 0, "Bob", worker, null);
         TurnRequests requests = new TurnRequests();
         for (int i = 0; i < fitting; i++) {

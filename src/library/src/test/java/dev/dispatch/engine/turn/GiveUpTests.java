@@ -2,7 +2,6 @@ package dev.dispatch.engine.turn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.worker.GiveUpHandler;
 import dev.dispatch.worker.Schedule;
@@ -78,6 +77,6 @@ class GiveUpTests {
         assertThat(calls).containsExactly("turn", "giveUp", "giveUp");
         assertThat(loop.state()).isEqualTo("Gave up after 1 attempt: IOException: Refused");
         assertThat(log).containsOnlyOnce("A turn of Ada (notes) was ended by giveUp(): " + loop.state());
-        assertThat(WorkerEntry.of(loop.ada()).paused()).isFalse();
+        assertThat(loop.ada().entry().paused()).isFalse();
     }
 }

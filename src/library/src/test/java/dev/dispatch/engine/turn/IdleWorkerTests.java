@@ -2,7 +2,7 @@ package dev.dispatch.engine.turn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.worker.Schedule;
 import java.time.Duration;
@@ -17,11 +17,9 @@ class IdleWorkerTests {
     private final LoopFixture loop = new LoopFixture();
 
     private String reason() {
-        assertThat(loop.ada().nextTurnAt()).isEqualTo(WorkerSnapshot.NEVER);
-        WorkerEntry entry = WorkerEntry.of(loop.ada());
-        return loop.kind()
-                .scheduleOf(loop.ada())
-                .explainNoTurn(entry.deadline(WorkerSnapshot.NEVER), entry.lastDueAt());
+        assertThat(loop.ada().nextTurnAt()).isEqualTo(Deadline.NEVER);
+        WorkerEntry entry = loop.ada().entry();
+        return loop.kind().scheduleOf(loop.ada()).explainNoTurn(entry.deadline(Deadline.NEVER), entry.lastDueAt());
     }
 
     private void run(Schedule before, Schedule afterTurn) {

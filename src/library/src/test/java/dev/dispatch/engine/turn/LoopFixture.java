@@ -20,11 +20,11 @@ import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.mailbox.StoredOutbox;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.RosterEvents;
-import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.StateCodec;
@@ -152,7 +152,7 @@ final class LoopFixture {
         Map<Integer, WorkerRoster> rosters = new HashMap<>(others);
         rosters.put(ROSTER, roster);
         Map<Integer, SweepReport> reports = new HashMap<>();
-        rosters.keySet().forEach(key -> reports.put(key, new SweepReport(0, WorkerSnapshot.NEVER, true)));
+        rosters.keySet().forEach(key -> reports.put(key, new SweepReport(0, Deadline.NEVER, true)));
         when(client.rosters().own()).thenReturn(rosters.keySet());
         when(client.rosters().sweep(any())).thenReturn(CompletableFuture.completedStage(reports));
         when(client.rosters().exchange(anyInt(), any(), any())).then(call -> {
@@ -247,7 +247,7 @@ final class LoopFixture {
     }
 
     String state() {
-        return STATES.read(WorkerEntry.of(ada()).state()).state();
+        return STATES.read(ada().entry().state()).state();
     }
 
     Envelope firstMessage() {

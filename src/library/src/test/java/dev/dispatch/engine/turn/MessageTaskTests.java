@@ -14,11 +14,10 @@ import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.schedule.WallClock;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
-import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.turn.deploy.ScheduleReview;
@@ -168,8 +167,7 @@ class MessageTaskTests {
     @Test
     void messageWaitsWhileThisVersionCannotReadTheState(CapturedOutput output) {
         loop.settings.put("max-attempts", "1");
-        NewWorker ada =
-                new NewWorker("Ada", "{}".getBytes(UTF_8), WorkerEntry.Deadline.planned(WorkerSnapshot.NEVER, 1));
+        NewWorker ada = new NewWorker("Ada", "{}".getBytes(UTF_8), Deadline.planned(Deadline.NEVER, 1));
         loop.roster.commands().enlist(UUID.randomUUID(), NewWorkers.of(List.of(ada)), loop.now);
         loop.send("a");
         loop.start();
@@ -302,7 +300,7 @@ class MessageTaskTests {
         loop.pass(500);
 
         assertThat(loop.state()).isEqualTo("Ta");
-        assertThat(loop.ada().nextTurnAt()).isEqualTo(WorkerSnapshot.NEVER);
+        assertThat(loop.ada().nextTurnAt()).isEqualTo(Deadline.NEVER);
     }
 
     @Test
@@ -375,7 +373,7 @@ class MessageTaskTests {
 
         assertThat(loop.state()).isEqualTo("a");
         assertThat(loop.ada().nextTurnAt()).isEqualTo(retryAt);
-        assertThat(WorkerEntry.of(loop.ada()).failedAttempts()).isOne();
+        assertThat(loop.ada().entry().failedAttempts()).isOne();
     }
 
     @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.model.value.Exchange;
-import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.worker.Schedule;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -77,7 +76,7 @@ class PausedKindTests {
         TurnLoop<String> loop = fixture.start();
         fixture.enlist("Ada");
         fixture.pass(500);
-        assertThat(WorkerEntry.of(fixture.ada()).attempt()).isNotNull();
+        assertThat(fixture.ada().entry().attempt()).isNotNull();
 
         loop.setPause(PAUSE);
         arrival.complete(true);

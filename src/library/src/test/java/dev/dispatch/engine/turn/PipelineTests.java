@@ -162,7 +162,7 @@ class PipelineTests {
 
             @Override
             public LongPredicate prefetch(String kind, String name, String key) {
-                assertThat(WorkerEntry.of(loop.ada()).isReceiving()).isTrue();
+                assertThat(loop.ada().entry().isReceiving()).isTrue();
                 prefetched.add(key);
                 return now -> {
                     loop.now += 50;
@@ -266,7 +266,7 @@ class PipelineTests {
     void refusedUpdateEndsThePipelineButNotItsFirstMessage() {
         send("abc");
         loop.start();
-        WorkerEntry entry = WorkerEntry.of(loop.ada());
+        WorkerEntry entry = loop.ada().entry();
 
         assertThat(loop.roster
                         .commands()
@@ -363,7 +363,7 @@ class PipelineTests {
         });
 
         assertThat(startAndDrain()).isEqualTo("abc");
-        assertThat(History.lines(WorkerEntry.of(loop.ada()).history()).map(line -> line.at() - start))
+        assertThat(History.lines(loop.ada().entry().history()).map(line -> line.at() - start))
                 .containsExactly(7L, 3L, 0L);
     }
 
@@ -426,8 +426,7 @@ class PipelineTests {
         }
         loop.pass(100);
 
-        assertThat(loop.roster.living().stream()
-                        .filter(each -> WorkerEntry.of(each).isReceiving()))
+        assertThat(loop.roster.living().stream().filter(each -> each.entry().isReceiving()))
                 .hasSizeBetween(2, 7);
     }
 }

@@ -2,7 +2,6 @@ package dev.dispatch.engine.turn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.simulation.VirtualTime;
 import dev.dispatch.testing.LoggedWarnings;
@@ -45,7 +44,7 @@ class ScheduledTaskTests {
         loop.pass(15_000);
 
         assertThat(attempts).containsExactly(1, 2, 3);
-        assertThat(WorkerEntry.of(loop.ada()).hasGivenUp()).isTrue();
+        assertThat(loop.ada().entry().hasGivenUp()).isTrue();
         assertThat(output).contains("A turn of Ada (notes) gave up after attempt 3, and the worker is paused");
     }
 
@@ -67,7 +66,7 @@ class ScheduledTaskTests {
         loop.pass(5_000);
 
         assertThat(attempts).isEmpty();
-        assertThat(WorkerEntry.of(loop.ada()).failedAttempts()).isZero();
+        assertThat(loop.ada().entry().failedAttempts()).isZero();
         assertThat(loop.exchanges).isLessThan(12);
     }
 

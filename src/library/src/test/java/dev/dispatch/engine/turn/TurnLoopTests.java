@@ -31,7 +31,7 @@ import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.Selections;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.roster.Sender;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Request.Option;
 import dev.dispatch.engine.model.value.NewWorker;
@@ -39,7 +39,7 @@ import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.turn.limits.ExchangeRounds;
@@ -157,7 +157,7 @@ class TurnLoopTests {
     }
 
     private static Stream<WorkerEntry> entries(WorkerRoster roster) {
-        return Stream.of(roster.extras().entries());
+        return Stream.of(roster.snapshot().entries());
     }
 
     /** What a loop asks of its only roster, after a sweep has reported this. */
@@ -215,7 +215,7 @@ class TurnLoopTests {
     void loopAtRestSleepsUntilARosterWakesIt() {
         WorkerRoster roster = rosterOf(0);
         TurnLoop<String> loop =
-                loop(CompletableFuture.completedStage(Map.of(7, new SweepReport(0, WorkerSnapshot.NEVER, true))));
+                loop(CompletableFuture.completedStage(Map.of(7, new SweepReport(0, Deadline.NEVER, true))));
         stepsIn(loop, 30_000);
         assertThat(stepsIn(loop, 60_000)).isLessThanOrEqualTo(12);
         AtomicBoolean isWoken = new AtomicBoolean();
@@ -277,7 +277,7 @@ class TurnLoopTests {
             return state;
         };
         TurnLoop<String> loop =
-                loop(CompletableFuture.completedStage(Map.of(7, new SweepReport(1, WorkerSnapshot.NEVER, true))));
+                loop(CompletableFuture.completedStage(Map.of(7, new SweepReport(1, Deadline.NEVER, true))));
         stepsIn(loop, 5_000);
         clearInvocations(client.rosters());
 
@@ -304,7 +304,7 @@ class TurnLoopTests {
         loop.schedule = state -> Schedule.every(Duration.ofHours(1));
 
         loop.pass(50);
-        assertThat(WorkerEntry.of(loop.ada()).attempt()).isNotNull();
+        assertThat(loop.ada().entry().attempt()).isNotNull();
         assertThat(loop.state()).isEmpty();
 
         loop.pass(20);
@@ -484,7 +484,7 @@ class TurnLoopTests {
         run(loop, 500);
         assertThat(entries(first)).allMatch(entry -> entry.attempt() != null);
         boolean stays = fateOfRoster.equals("stays");
-        WorkerRoster roster = stays ? first : WorkerRoster.of(first.snapshot(), first.extras());
+        WorkerRoster roster = stays ? first : WorkerRoster.of(first.snapshot());
         Rosters rosters = client.rosters();
         doAnswer(call -> CompletableFuture.completedStage(roster.exchange(call.getArgument(1), call.getArgument(2))))
                 .when(rosters)
@@ -502,7 +502,7 @@ class TurnLoopTests {
 
         assertThat(begun).isEmpty();
         assertThat(entries(roster)).singleElement().returns(null, WorkerEntry::attempt);
-        assertThat(roster.extras().orphans()).isEmpty();
+        assertThat(roster.snapshot().orphans()).isEmpty();
     }
 
     @ParameterizedTest
@@ -528,7 +528,7 @@ class TurnLoopTests {
         run(loop, 500);
         answer.release();
 
-        WorkerRoster roster = WorkerRoster.of(first.snapshot(), first.extras());
+        WorkerRoster roster = WorkerRoster.of(first.snapshot());
         UUID next = new UUID(0, 2);
         assertThat(takeOver(roster, next, Set.of(PROCESS, next), 1)).isEmpty();
         assertThat(takeOver(roster, next, Set.of(next), 2)).hasSize(1);

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.boot.EngineInternals;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Status;
@@ -68,7 +69,7 @@ class HangingTurnsTests {
         return rosters.keys().stream()
                 .flatMap(rosters::pages)
                 .flatMap(List::stream)
-                .map(WorkerEntry::of);
+                .map(WorkerSnapshot::entry);
     }
 
     private static Map<String, String> many(int count, String state) {

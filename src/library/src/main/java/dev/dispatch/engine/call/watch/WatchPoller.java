@@ -8,8 +8,7 @@ import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.RosterQuery.FindWorkers;
 import dev.dispatch.engine.member.transport.BatchScope;
 import dev.dispatch.engine.model.query.Search.Result;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
-import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.worker.Workers;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -132,7 +131,7 @@ public final class WatchPoller {
         boolean isTaken = false;
         for (String name : page) {
             WorkerSnapshot worker = living.get(name);
-            int bytes = worker == null ? 0 : WorkerEntry.of(worker).state().length;
+            int bytes = worker == null ? 0 : worker.entry().state().length;
             costs.put(name, WORKER_COST + bytes);
             List<?> digest = Watches.digest(worker);
             for (Watch watch : round.getOrDefault(name, List.of())) {

@@ -2,8 +2,7 @@ package dev.dispatch.engine.call.watch;
 
 import dev.dispatch.engine.cluster.RosterClient;
 import dev.dispatch.engine.model.PresentFailure;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
-import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.turn.observation.CauseChain;
 import dev.dispatch.engine.turn.observation.FailureLog;
 import dev.dispatch.worker.UnreadableStateException;
@@ -82,8 +81,11 @@ public final class Watches {
 
     /** All that counts as a change. It has a hash instead of the state, so that a watch keeps no state in the heap. */
     static List<?> digest(@Nullable WorkerSnapshot worker) {
-        return worker != null && worker.state() instanceof WorkerEntry entry
-                ? Arrays.asList(UUID.nameUUIDFromBytes(entry.state()), entry.paused(), PresentFailure.text(worker))
+        return worker != null
+                ? Arrays.asList(
+                        UUID.nameUUIDFromBytes(worker.entry().state()),
+                        worker.entry().paused(),
+                        PresentFailure.text(worker))
                 : List.of();
     }
 

@@ -6,9 +6,8 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.NewWorker;
-import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -170,16 +169,14 @@ public interface MessageCommand extends RosterCommand<Integer> {
 
         @Override
         public CallProgress run(WorkerRoster roster) {
-            WorkerRoster workers = roster;
             boolean isWaiting = Stream.concat(
-                            workers.mailOperations().mailbox(name).stream().map(Envelope::message),
-                            workers.mail().unchecked())
+                            roster.mailOperations().mailbox(name).stream().map(Envelope::message),
+                            roster.mail().unchecked())
                     .anyMatch(each -> each.id().equals(message) && each.caller() != null);
             WorkerSnapshot worker = roster.find(name);
-            boolean isPaused = worker != null
-                    && WorkerEntry.of(worker).paused()
-                    && !WorkerEntry.of(worker).isReceiving();
-            return new CallProgress(workers.mail().findReply(message), isWaiting, isPaused);
+            boolean isPaused =
+                    worker != null && worker.entry().paused() && !worker.entry().isReceiving();
+            return new CallProgress(roster.mail().findReply(message), isWaiting, isPaused);
         }
     }
 }

@@ -5,7 +5,7 @@ import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.query.Search;
 import dev.dispatch.engine.model.query.Search.Result;
 import dev.dispatch.engine.model.query.Selection;
-import dev.dispatch.engine.model.roster.WorkerLookupResult;
+import dev.dispatch.engine.model.value.WorkerLookupResult;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;

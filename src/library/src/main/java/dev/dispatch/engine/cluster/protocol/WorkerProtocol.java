@@ -4,9 +4,9 @@ import static dev.dispatch.engine.member.RecordCodec.recordType;
 
 import dev.dispatch.engine.member.CompactType;
 import dev.dispatch.engine.model.CommandHandler;
+import dev.dispatch.engine.model.RosterSnapshot;
 import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.WorkerRosterSnapshot;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.history.RosterOverview;
@@ -18,6 +18,7 @@ import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.model.memory.Tombstones;
 import dev.dispatch.engine.model.memory.UnsavedMail;
 import dev.dispatch.engine.model.query.FieldValue;
 import dev.dispatch.engine.model.query.Hit;
@@ -29,11 +30,9 @@ import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.query.StateField;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.RosterSnapshot;
 import dev.dispatch.engine.model.roster.Sender;
-import dev.dispatch.engine.model.roster.WorkerLookupResult;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Acknowledgment;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.MailSnapshot;
@@ -51,6 +50,8 @@ import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.model.value.WorkerLookupResult;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.List;
 import java.util.Objects;
 
@@ -63,7 +64,7 @@ public final class WorkerProtocol {
         var request = recordType("dispatch.call", DurableCommand.Request.class);
         return List.of(
                 roster(),
-                recordType("dispatch.tombstone-columns", RosterSnapshot.TombstoneColumns.class),
+                recordType("dispatch.tombstone-columns", Tombstones.Columns.class),
                 recordType("dispatch.sender", Sender.class),
                 recordType("dispatch.worker", WorkerSnapshot.class),
                 recordType("dispatch.order", Order.class),
@@ -179,7 +180,7 @@ public final class WorkerProtocol {
                 recordType("dispatch.find-recently-ended", WorkerCommand.FindRecentlyEnded.class),
                 recordType("dispatch.new-workers", NewWorkers.class),
                 recordType("dispatch.new-deadline", CommandHandler.NewDeadline.class),
-                recordType("dispatch.deadline", WorkerEntry.Deadline.class),
+                recordType("dispatch.deadline", Deadline.class),
                 recordType("dispatch.turn-results", TurnResults.class),
                 recordType("dispatch.turn-exchange", Exchange.class),
                 recordType("dispatch.enlist-workers", WorkerCommand.EnlistWorkers.class),
@@ -228,17 +229,13 @@ public final class WorkerProtocol {
                 });
     }
 
-    /** A roster travels as the fields of its two snapshots. */
+    /** A roster travels as its snapshot. */
     private static CompactType<WorkerRoster> roster() {
-        CompactType<RosterSnapshot> columns = recordType("dispatch.roster", RosterSnapshot.class);
-        CompactType<WorkerRosterSnapshot> extras = recordType(columns.typeName(), WorkerRosterSnapshot.class);
+        CompactType<RosterSnapshot> snapshot = recordType("dispatch.roster", RosterSnapshot.class);
         return new CompactType<>(
-                columns.typeName(),
+                snapshot.typeName(),
                 new WorkerRoster(),
-                in -> WorkerRoster.of(columns.read(in), extras.read(in)),
-                (out, roster) -> {
-                    columns.write(out, roster.snapshot());
-                    extras.write(out, roster.extras());
-                });
+                in -> WorkerRoster.of(snapshot.read(in)),
+                (out, roster) -> snapshot.write(out, roster.snapshot()));
     }
 }

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.instances.checks;
 
-import dev.dispatch.engine.model.roster.MembershipView;
+import dev.dispatch.engine.member.internals.MembershipView;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.UUID;

@@ -7,7 +7,6 @@ import com.hazelcast.internal.partition.InternalPartition;
 import com.hazelcast.internal.partition.MigrationInfo;
 import com.hazelcast.internal.partition.PartitionReplica;
 import com.hazelcast.internal.partition.impl.MigrationInterceptor;
-import dev.dispatch.engine.model.roster.MembershipView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

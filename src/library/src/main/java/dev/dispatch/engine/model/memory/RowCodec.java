@@ -1,7 +1,7 @@
 package dev.dispatch.engine.model.memory;
 
 import dev.dispatch.engine.model.history.History;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.ManualRuns;
 import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.WaitReason;
@@ -166,7 +166,7 @@ final class RowCodec {
         void putTime(long time, long version) {
             if (time == WorkerEntry.NO_TURN) {
                 row[position++] = NO_TURN;
-            } else if (time == WorkerSnapshot.NEVER) {
+            } else if (time == Deadline.NEVER) {
                 row[position++] = NEVER;
             } else {
                 row[position++] = SINCE_VERSION;
@@ -177,7 +177,7 @@ final class RowCodec {
         long getTime(long version) {
             return switch (row[position++]) {
                 case NO_TURN -> WorkerEntry.NO_TURN;
-                case NEVER -> WorkerSnapshot.NEVER;
+                case NEVER -> Deadline.NEVER;
                 default -> version + get();
             };
         }

@@ -2,8 +2,7 @@ package dev.dispatch.engine.model.memory;
 
 import dev.dispatch.engine.model.roster.PackedTable;
 import dev.dispatch.engine.model.roster.PackedTable.Row;
-import dev.dispatch.engine.model.roster.RosterSnapshot.TombstoneColumns;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -25,6 +24,10 @@ import java.util.stream.IntStream;
  * endangers only these two workers.
  */
 public final class Tombstones {
+    /** The tombstones as they travel, the oldest first. */
+    @SuppressWarnings("ArrayRecordComponent") // sent, never compared
+    public record Columns(String[] names, long[] at, long[] enlistedAt) {}
+
     private static final long RETENTION_MILLIS = 3_600_000;
 
     /**
@@ -79,7 +82,7 @@ public final class Tombstones {
         table.expire(now);
     }
 
-    /** When all can be dropped, in epoch milliseconds; {@link WorkerSnapshot#NEVER} if there are none. */
+    /** When all can be dropped, in epoch milliseconds; {@link Deadline#NEVER} if there are none. */
     public long lastExpiry() {
         return table.lastExpiry();
     }
@@ -90,9 +93,9 @@ public final class Tombstones {
     }
 
     /** With hashes in the place of names. */
-    public TombstoneColumns columns() {
+    public Columns columns() {
         List<Row> rows = table.rows();
-        return new TombstoneColumns(
+        return new Columns(
                 rows.stream()
                         .map(row -> HEX.toHexDigits(row.high()) + HEX.toHexDigits((byte) row.low()))
                         .toArray(String[]::new),
@@ -100,7 +103,7 @@ public final class Tombstones {
                 rows.stream().mapToLong(Row::value).toArray());
     }
 
-    public void load(TombstoneColumns columns) {
+    public void load(Columns columns) {
         table.addAll(IntStream.range(0, columns.names().length)
                 .mapToObj(
                         i -> Hash.of(HEX.parseHex(columns.names()[i])).row(columns.at()[i], columns.enlistedAt()[i])));

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.model.query;
 
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;

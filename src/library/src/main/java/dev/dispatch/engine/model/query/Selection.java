@@ -1,7 +1,6 @@
 package dev.dispatch.engine.model.query;
 
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
-import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
@@ -108,6 +107,6 @@ public record Selection(
         return ended -> includesEnded()
                 && ended.enlistedAt() <= enlistedUntil
                 && name.test(ended.name())
-                && state.test(WorkerEntry.of(ended).state());
+                && state.test(ended.entry().state());
     }
 }

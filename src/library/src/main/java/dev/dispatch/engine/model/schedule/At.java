@@ -1,8 +1,7 @@
 package dev.dispatch.engine.model.schedule;
 
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.ScheduleType;
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
@@ -63,7 +62,7 @@ public final class At extends Timing {
 
     @Override
     long next(long dueAt, long now) {
-        return time > dueAt ? time : WorkerSnapshot.NEVER;
+        return time > dueAt ? time : Deadline.NEVER;
     }
 
     @Override
@@ -73,7 +72,7 @@ public final class At extends Timing {
 
     @Override
     long nextAfterDeploy(long dueAt, long lastDueAt, long now, double spread) {
-        return truncated > lastDueAt ? Math.max(time, now) : WorkerSnapshot.NEVER;
+        return truncated > lastDueAt ? Math.max(time, now) : Deadline.NEVER;
     }
 
     /**
@@ -88,8 +87,8 @@ public final class At extends Timing {
             return super.afterDeploy(before, lastDueAt, now, spread);
         }
         // A deadline that keeps its old fingerprint gets the new time by the next update
-        if (before.at() == WorkerSnapshot.NEVER) {
-            return truncated > lastDueAt ? before : Deadline.planned(WorkerSnapshot.NEVER, fingerprint);
+        if (before.at() == Deadline.NEVER) {
+            return truncated > lastDueAt ? before : Deadline.planned(Deadline.NEVER, fingerprint);
         }
         boolean staysAsItIs = time > before.at() || (truncated <= lastDueAt && !isUnknown);
         return staysAsItIs ? before : super.afterDeploy(before, lastDueAt, now, spread);

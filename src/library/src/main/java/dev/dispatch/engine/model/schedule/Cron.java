@@ -2,7 +2,7 @@ package dev.dispatch.engine.model.schedule;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.ScheduleType;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -97,7 +97,7 @@ public final class Cron extends Timing {
     @Override
     long nearest(long time, long lastDueAt) {
         long later = after(time - 1);
-        if (later == time || later == WorkerSnapshot.NEVER) {
+        if (later == time || later == Deadline.NEVER) {
             return time;
         }
         long earlier = after(time - (later - time));
@@ -111,9 +111,7 @@ public final class Cron extends Timing {
             Instant within = after.plusMillis(1);
             long due = inPeriod(after, zone.getOffset(within), zone.previousTransition(within.plusNanos(1)));
             ZoneOffsetTransition end = zone.nextTransition(within);
-            if (due == WorkerSnapshot.NEVER
-                    || end == null
-                    || due < end.getInstant().toEpochMilli()) {
+            if (due == Deadline.NEVER || end == null || due < end.getInstant().toEpochMilli()) {
                 return due;
             }
             after = end.getInstant().minusMillis(1);
@@ -151,6 +149,6 @@ public final class Cron extends Timing {
     }
 
     private static long millis(@Nullable LocalDateTime time, ZoneOffset offset) {
-        return time == null ? WorkerSnapshot.NEVER : time.toInstant(offset).toEpochMilli();
+        return time == null ? Deadline.NEVER : time.toInstant(offset).toEpochMilli();
     }
 }

@@ -3,10 +3,10 @@ package dev.dispatch.engine.model.schedule;
 import static dev.dispatch.engine.model.schedule.WallClock.TOLERANCE_MILLIS;
 
 import dev.dispatch.engine.model.history.History;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.WaitReason;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +23,8 @@ public final class DeadlineCheck {
 
     /** Corrects the deadline of a worker that waits for its next turn. */
     public static Deadline ofWaiting(WorkerSnapshot worker, Deadline deadline, Timing timing, long now) {
-        WorkerEntry entry = WorkerEntry.of(worker);
-        if (deadline.at() == WorkerSnapshot.NEVER) {
+        WorkerEntry entry = worker.entry();
+        if (deadline.at() == Deadline.NEVER) {
             return deadline;
         }
         if (deadline.isPlanned() && timing.isScheduleOf(deadline)) {
@@ -47,7 +47,7 @@ public final class DeadlineCheck {
 
     /** Corrects the time at which a failing worker is retried. Returns null if that time stays. */
     public static @Nullable Deadline ofRetry(WorkerSnapshot failing, long now) {
-        WorkerEntry entry = WorkerEntry.of(failing);
+        WorkerEntry entry = failing.entry();
         long failedAt = Objects.requireNonNull(entry.failure()).at();
         long delay = failing.nextTurnAt() - failedAt;
         return mustRestart(delay, failedAt, now)
@@ -68,14 +68,14 @@ public final class DeadlineCheck {
      * null if there is nothing to undo.
      */
     public static @Nullable Deadline restored(WorkerSnapshot worker, long dueAt, long now) {
-        WorkerEntry entry = WorkerEntry.of(worker);
+        WorkerEntry entry = worker.entry();
         WorkerEntry.Failure failure = entry.isFailing() ? entry.failure() : null;
         long lastTurnAt = entry.lastDueAt() == WorkerEntry.NO_TURN ? worker.enlistedAt() : entry.lastDueAt();
         long reached = failure == null ? lastTurnAt : failure.at();
         long former = entry.plannedAt();
         boolean isPulledIn = dueAt < reached - TOLERANCE_MILLIS
                 && reached <= former
-                && former != WorkerSnapshot.NEVER
+                && former != Deadline.NEVER
                 && entry.waitReason() != WaitReason.HANDLER; // it keeps the deadline of the last attempt
         if (!isPulledIn || now < reached) {
             return null;
@@ -88,7 +88,7 @@ public final class DeadlineCheck {
 
     /** Moves a due deadline to the time of its schedule for which it stands. Returns null if it is such a time. */
     public static @Nullable Deadline aligned(WorkerSnapshot worker, Deadline due, Timing timing) {
-        WorkerEntry entry = WorkerEntry.of(worker);
+        WorkerEntry entry = worker.entry();
         if (entry.isFailing() || !due.isPlanned() || !timing.isScheduleOf(due)) {
             return null;
         }

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.model.schedule;
 
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.ScheduleType;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import java.time.Duration;
@@ -82,7 +82,7 @@ public final class Every extends Timing {
     }
 
     private long following(long dueAt) {
-        return interval == ENDLESS ? WorkerSnapshot.NEVER : roundDown(dueAt + interval);
+        return interval == ENDLESS ? Deadline.NEVER : roundDown(dueAt + interval);
     }
 
     /** Workers with the same interval share deadlines, so that more turns begin at once, which is cheaper. */

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.model.schedule;
 
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.ScheduleType;
 
 /** No scheduled turns. The worker takes a turn only on request. */
@@ -16,21 +16,21 @@ public final class Never extends Timing {
 
     @Override
     long first(long now, double spread) {
-        return WorkerSnapshot.NEVER;
+        return Deadline.NEVER;
     }
 
     @Override
     long next(long dueAt, long now) {
-        return WorkerSnapshot.NEVER;
+        return Deadline.NEVER;
     }
 
     @Override
     long nextAfterUpdate(long dueAt, long lastDueAt, long now) {
-        return WorkerSnapshot.NEVER;
+        return Deadline.NEVER;
     }
 
     @Override
     long nextAfterDeploy(long dueAt, long lastDueAt, long now, double spread) {
-        return WorkerSnapshot.NEVER;
+        return Deadline.NEVER;
     }
 }

@@ -1,9 +1,8 @@
 package dev.dispatch.engine.model.schedule;
 
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.ScheduleType;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 
 /** One turn after the enlistment, and one after each update. */
 public final class Once extends Timing {
@@ -23,7 +22,7 @@ public final class Once extends Timing {
 
     @Override
     long next(long dueAt, long now) {
-        return WorkerSnapshot.NEVER;
+        return Deadline.NEVER;
     }
 
     @Override
@@ -33,7 +32,7 @@ public final class Once extends Timing {
 
     @Override
     long nextAfterDeploy(long dueAt, long lastDueAt, long now, double spread) {
-        return lastDueAt == WorkerEntry.NO_TURN ? now : WorkerSnapshot.NEVER;
+        return lastDueAt == WorkerEntry.NO_TURN ? now : Deadline.NEVER;
     }
 
     @Override

@@ -1,9 +1,8 @@
 package dev.dispatch.engine.model.schedule;
 
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.ScheduleType;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -82,7 +81,7 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
      * The planned time, or an earlier one if a clock that was ahead has put it beyond the next time of this schedule.
      */
     final long pulledIn(long time, long lastDueAt, long now) {
-        if (time == WorkerSnapshot.NEVER || time <= now + WallClock.TOLERANCE_MILLIS) {
+        if (time == Deadline.NEVER || time <= now + WallClock.TOLERANCE_MILLIS) {
             return time;
         }
         long soonest = soonest(time, lastDueAt, now);
@@ -129,9 +128,8 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
      */
     public final Deadline afterTurn(Deadline taken, long now) {
         long next = next(taken.at(), now);
-        boolean isExtra =
-                isScheduleOf(taken) && taken.at() < taken.plannedAt() && taken.plannedAt() != WorkerSnapshot.NEVER;
-        long time = isExtra && next != WorkerSnapshot.NEVER ? taken.plannedAt() : next;
+        boolean isExtra = isScheduleOf(taken) && taken.at() < taken.plannedAt() && taken.plannedAt() != Deadline.NEVER;
+        long time = isExtra && next != Deadline.NEVER ? taken.plannedAt() : next;
         return planned(isExtra || taken.at() > now ? pulledIn(time, taken.at(), now) : time);
     }
 
@@ -147,7 +145,7 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
             return Deadline.chosen(now.toEpochMilli(), fingerprint);
         }
         return Deadline.chosen(
-                delay.compareTo(FOREVER) < 0 ? ceilMillis(now.plus(delay)) : WorkerSnapshot.NEVER, fingerprint);
+                delay.compareTo(FOREVER) < 0 ? ceilMillis(now.plus(delay)) : Deadline.NEVER, fingerprint);
     }
 
     /**
@@ -186,8 +184,7 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
         boolean isUnknown = before.schedule() == Deadline.UNKNOWN;
         if (isUnknown && lastDueAt != WorkerEntry.NO_TURN) {
             // The last turn may have chosen the deadline
-            boolean fits =
-                    lastDueAt < dueAt && next(lastDueAt, dueAt == WorkerSnapshot.NEVER ? now : dueAt - 1) == dueAt;
+            boolean fits = lastDueAt < dueAt && next(lastDueAt, dueAt == Deadline.NEVER ? now : dueAt - 1) == dueAt;
             return fits ? Deadline.planned(dueAt, fingerprint) : Deadline.chosen(dueAt, fingerprint);
         }
         if (!isUnknown && !before.isPlanned()) {

@@ -3,7 +3,7 @@ package dev.dispatch.engine.model.storeless;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.mailbox.UsedKeys;
 import dev.dispatch.engine.model.query.NameFilter;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.OutboxRow;
 import java.time.Duration;
@@ -130,7 +130,7 @@ public final class FollowUps {
     }
 
     public long nextReportAt() {
-        return byId.isEmpty() ? WorkerSnapshot.NEVER : Math.max(0, reportAt);
+        return byId.isEmpty() ? Deadline.NEVER : Math.max(0, reportAt);
     }
 
     // At the target

@@ -4,10 +4,10 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.MailChange;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.MailSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -78,8 +78,7 @@ public final class MailMerge {
         return own == null
                 || (winner != null
                         && own.enlistedAt() == winner.enlistedAt()
-                        && WorkerEntry.of(own).revision()
-                                == WorkerEntry.of(winner).revision());
+                        && own.entry().revision() == winner.entry().revision());
     }
 
     public MailSnapshot result() {
@@ -98,8 +97,7 @@ public final class MailMerge {
     /** A running message must stay the first in its mailbox. */
     private boolean isRunning(Envelope envelope) {
         WorkerSnapshot worker = merged.apply(envelope.name());
-        WorkerEntry.Attempt attempt =
-                worker == null ? null : WorkerEntry.of(worker).attempt();
+        WorkerEntry.Attempt attempt = worker == null ? null : worker.entry().attempt();
         return attempt != null
                 && attempt.message() != null
                 && attempt.message().id().equals(envelope.id());

@@ -2,7 +2,6 @@ package dev.dispatch.engine.model.value;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,5 @@
 package dev.dispatch.engine.model.value;
 
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
-
 /**
  * Decides which turns are cutoffs. A cutoff follows all messages that were sent to its worker by its deadline. For
  * example, a punctual payment must not lose against the turn that expires its order. Such a message can be in three
@@ -27,9 +25,9 @@ public final class Cutoff {
      * this turn alone. A periodic turn is none, because a backlog in the outbox would delay each period.
      */
     public static boolean isNextTurnOf(WorkerSnapshot worker) {
-        WorkerEntry entry = WorkerEntry.of(worker);
+        WorkerEntry entry = worker.entry();
         long schedule = entry.schedule();
-        boolean mayBePeriodic = schedule == WorkerEntry.Deadline.UNKNOWN
+        boolean mayBePeriodic = schedule == Deadline.UNKNOWN
                 || ScheduleType.EVERY.isTypeOf(schedule)
                 || ScheduleType.CRON.isTypeOf(schedule);
         if (mayBePeriodic || entry.isFailing()) {
@@ -47,12 +45,12 @@ public final class Cutoff {
      * with {@code Schedule.at} too. So once a message has used up its attempts, the turn waits for no further retries.
      */
     public static boolean awaitsFailures(WorkerSnapshot worker) {
-        return WorkerEntry.of(worker).waitReason() == WaitReason.SCHEDULE && isAtItsTime(worker);
+        return worker.entry().waitReason() == WaitReason.SCHEDULE && isAtItsTime(worker);
     }
 
     /** Whether the next turn is that of {@code Schedule.at}, and not one that a turn or a caller has asked for. */
     public static boolean isAtItsTime(WorkerSnapshot worker) {
-        WorkerEntry entry = WorkerEntry.of(worker);
+        WorkerEntry entry = worker.entry();
         return ScheduleType.AT.isTypeOf(entry.schedule())
                 && entry.deadline(worker.nextTurnAt()).isPlanned();
     }

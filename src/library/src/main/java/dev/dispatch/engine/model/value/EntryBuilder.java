@@ -2,7 +2,6 @@ package dev.dispatch.engine.model.value;
 
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.value.WorkerEntry.Attempt;
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.model.value.WorkerEntry.Failure;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,6 @@ package dev.dispatch.engine.model.value;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.roster.Sender;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -144,8 +143,7 @@ public record Exchange(
      * @param revoked the running attempts whose results will be refused
      * @param nextTurnAt when the next turn is due that no process has yet
      * @param nextCallAt when a request that {@linkplain Request#skipsBacklog skips the backlog} can get an attempt
-     * @param waitingSince since when the oldest due turn has been unable to begin; {@link WorkerSnapshot#NEVER} if none
-     *     is
+     * @param waitingSince since when the oldest due turn has been unable to begin; {@link Deadline#NEVER} if none is
      * @param hasSuspect whether the turn of a suspect is due that no process has yet
      * @param awaitsSave whether a due turn waits for the store
      * @param recordedAt the number of the mark that the store should have before these turns begin; 0 if they need not
@@ -168,7 +166,7 @@ public record Exchange(
             Map<String, List<Envelope>> pipelines) {
         /** An answer to a process that is not the owner. */
         public Answer(long[] revoked) {
-            this(revoked, WorkerSnapshot.NEVER, WorkerSnapshot.NEVER, false);
+            this(revoked, Deadline.NEVER, Deadline.NEVER, false);
         }
 
         private Answer(long[] revoked, long nextTurnAt, long waitingSince, boolean isAtHome) {
@@ -176,7 +174,7 @@ public record Exchange(
                     List.of(),
                     revoked,
                     nextTurnAt,
-                    WorkerSnapshot.NEVER,
+                    Deadline.NEVER,
                     waitingSince,
                     false,
                     false,

@@ -1,6 +1,5 @@
 package dev.dispatch.engine.model.value;
 
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import org.jspecify.annotations.Nullable;
 
 /**

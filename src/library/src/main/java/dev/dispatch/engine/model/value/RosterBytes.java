@@ -2,7 +2,6 @@ package dev.dispatch.engine.model.value;
 
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.roster.ArrayBytes;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 
 /**
  * The estimated heap for one replica of a roster, by what fills it. {@code messages} includes their keys, replies and
@@ -24,7 +23,7 @@ public record RosterBytes(long workers, long messages, long deadLetters) {
     }
 
     public static long ofEnded(WorkerSnapshot ended) {
-        WorkerEntry entry = WorkerEntry.of(ended);
+        WorkerEntry entry = ended.entry();
         return DETAIL_BYTES
                 + ofWorker(ended.name(), entry.state())
                 + (entry.failure() == null ? 0 : entry.failure().message().length())

@@ -1,7 +1,5 @@
 package dev.dispatch.engine.model.value;
 
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
-
 /**
  * The times before which a worker begins no attempt, one for each reason. Times are in epoch milliseconds, and 0 means
  * no hold.
@@ -13,7 +11,7 @@ import dev.dispatch.engine.model.roster.WorkerSnapshot;
  */
 public record TurnHolds(long update, long outbox, long restart, long turn) {
     /** The end of a hold whose timeout has not started yet; see {@code OutboxHandler.startTimeouts}. */
-    public static final long UNTIL_FIRST_EXCHANGE = WorkerSnapshot.NEVER - 1;
+    public static final long UNTIL_FIRST_EXCHANGE = Deadline.NEVER - 1;
 
     public static final TurnHolds NONE = new TurnHolds(0, 0, 0, 0);
 

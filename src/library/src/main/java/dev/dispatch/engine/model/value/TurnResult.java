@@ -4,7 +4,6 @@ import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Rejections;
 import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,6 @@ import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -192,33 +191,6 @@ public record WorkerEntry(
         }
     }
 
-    /**
-     * When a worker is due, and why. Times are in epoch milliseconds.
-     *
-     * @param at when its next turn is due; {@link WorkerSnapshot#NEVER} if none is
-     * @param schedule the fingerprint of the worker's schedule when the deadline was set; {@link #UNKNOWN} if an
-     *     earlier version has stored the worker
-     * @param plannedAt the time that the schedule gave. It is later than {@code at} while an extra turn is due. If a
-     *     turn has chosen the deadline, it is only a placeholder that differs from {@code at}
-     */
-    public record Deadline(long at, long schedule, long plannedAt) {
-        public static final long UNKNOWN = 0;
-
-        /** A deadline that a schedule has given. */
-        public static Deadline planned(long at, long schedule) {
-            return new Deadline(at, schedule, at);
-        }
-
-        /** A deadline that overrides a schedule. */
-        public static Deadline chosen(long at, long schedule) {
-            return new Deadline(at, schedule, at == WorkerSnapshot.NEVER ? NO_TURN : WorkerSnapshot.NEVER);
-        }
-
-        public boolean isPlanned() {
-            return at == plannedAt;
-        }
-    }
-
     /** The entry of a new worker. */
     public WorkerEntry(byte[] state, Deadline first, long now) {
         this(
@@ -236,11 +208,6 @@ public record WorkerEntry(
                 first.plannedAt(),
                 0,
                 null);
-    }
-
-    /** The entry of a worker of a {@code WorkerRoster}. */
-    public static WorkerEntry of(WorkerSnapshot worker) {
-        return (WorkerEntry) worker.state();
     }
 
     private static int compareAsText(@Nullable Record a, @Nullable Record b) {

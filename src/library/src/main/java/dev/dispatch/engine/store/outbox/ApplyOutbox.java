@@ -12,12 +12,11 @@ import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.OutboxRow.Operation;
-import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -160,6 +159,6 @@ public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, 
     /** A paused worker makes no room, so a resume behind its waiting messages would wait for ever. */
     private int mailboxLimit(WorkerRoster roster, PendingRow row) {
         WorkerSnapshot worker = row.isResumed() ? roster.find(row.receipt().name()) : null;
-        return worker != null && WorkerEntry.of(worker).paused() ? Integer.MAX_VALUE : limit;
+        return worker != null && worker.entry().paused() ? Integer.MAX_VALUE : limit;
     }
 }

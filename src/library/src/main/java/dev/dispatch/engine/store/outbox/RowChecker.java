@@ -4,10 +4,9 @@ import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.roster.ArrayBytes;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.store.outbox.ApplyOutbox.Verdict;
 import java.util.HashSet;
 import java.util.Set;
@@ -66,7 +65,7 @@ final class RowChecker {
     private static long growth(PendingRow row, @Nullable WorkerSnapshot replaced) {
         byte[] state = row.worker().state();
         if (replaced != null) {
-            return ArrayBytes.growth(WorkerEntry.of(replaced).state(), state);
+            return ArrayBytes.growth(replaced.entry().state(), state);
         }
         return (state.length == 0 ? 0 : row.worker().heapBytes())
                 + (row.message() == null ? 0 : row.message().heapBytes());

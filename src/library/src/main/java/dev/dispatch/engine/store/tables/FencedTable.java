@@ -2,11 +2,10 @@ package dev.dispatch.engine.store.tables;
 
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RejectedWorker;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
-import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.sql.session.WaitListener;
@@ -91,7 +90,7 @@ public interface FencedTable {
             return next.enlistedAt() > old.enlistedAt();
         }
         Comparator<WorkerSnapshot> byAge = Comparator.<WorkerSnapshot>comparingLong(
-                        worker -> WorkerEntry.of(worker).version())
+                        worker -> worker.entry().version())
                 .thenComparingInt(WorkerSnapshot::turns);
         return old.isAlive() && (!next.isAlive() || byAge.compare(next, old) >= 0);
     }

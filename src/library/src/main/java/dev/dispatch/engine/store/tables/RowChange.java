@@ -5,11 +5,10 @@ import dev.dispatch.engine.model.mailbox.Erasure;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
-import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.Dialect;
 import dev.dispatch.engine.sql.StatementPipeline;
@@ -130,7 +129,7 @@ record RowChange(WorkerId worker, Statement statement, long bytes, Supplier<@Nul
                     new RowChange(
                             new WorkerId(roster, worker.name()),
                             Statement.SAVE_WORKER,
-                            WorkerEntry.of(worker).state().length,
+                            worker.entry().state().length,
                             () -> WorkerColumn.write(roster, worker)));
         }
         return byName.values();

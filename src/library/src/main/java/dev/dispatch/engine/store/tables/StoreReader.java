@@ -7,7 +7,7 @@ import dev.dispatch.engine.model.query.Paging.Page;
 import dev.dispatch.engine.model.query.SearchText;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.outbox.table.DeadRowScanner;

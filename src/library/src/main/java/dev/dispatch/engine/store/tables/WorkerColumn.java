@@ -1,9 +1,10 @@
 package dev.dispatch.engine.store.tables;
 
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.sql.Upsert;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
@@ -67,11 +68,11 @@ enum WorkerColumn {
 
     // Turns
     TURN(row -> row.worker.turns()),
-    NEXT_TURN_AT(row -> nullIf(row.worker.nextTurnAt(), WorkerSnapshot.NEVER)),
+    NEXT_TURN_AT(row -> nullIf(row.worker.nextTurnAt(), Deadline.NEVER)),
     LAST_TURN_AT(row -> nullIf(row.entry.lastDueAt(), WorkerEntry.NO_TURN)),
     TOOK_MILLIS(row -> row.entry.tookMillis()),
     SCHEDULE(row -> row.entry.schedule()),
-    PLANNED_AT(row -> nullIf(row.entry.plannedAt(), WorkerSnapshot.NEVER)),
+    PLANNED_AT(row -> nullIf(row.entry.plannedAt(), Deadline.NEVER)),
     PAUSED(row -> flag(row.entry.paused())),
     ATTEMPTS(row -> new AttemptsColumn(
                     row.entry.runs(),
@@ -92,7 +93,7 @@ enum WorkerColumn {
     // The beginning and the end
     ENLISTED_AT(row -> row.worker.enlistedAt()),
     ENDED_AT(row -> row.worker.isAlive() ? null : row.worker.endedAt()),
-    FINISHED(row -> row.worker.cause() == null ? null : flag(row.worker.cause() == WorkerSnapshot.Cause.FALLEN));
+    FINISHED(row -> row.worker.cause() == null ? null : flag(row.worker.cause() == WorkerSnapshot.Cause.FINISHED));
 
     static final String TABLE = "dispatch_workers";
 
@@ -130,7 +131,7 @@ enum WorkerColumn {
 
     /** Returns the values of all columns, in their order. */
     static @Nullable Object[] write(RosterId roster, WorkerSnapshot worker) {
-        WorkerEntry entry = WorkerEntry.of(worker);
+        WorkerEntry entry = worker.entry();
         String state = new String(entry.state(), StandardCharsets.UTF_8);
         Source source = new Source(roster, worker, entry, entry.failure(), state, QueryableJson.of(state));
         @Nullable Object[] values = new Object[ALL.size()];
@@ -166,7 +167,7 @@ enum WorkerColumn {
                 failure,
                 attempts.running(),
                 SCHEDULE.getLong(row),
-                PLANNED_AT.getLongOr(row, WorkerSnapshot.NEVER),
+                PLANNED_AT.getLongOr(row, Deadline.NEVER),
                 EDIT.getInt(row),
                 attempts.history());
         long endedAt = ENDED_AT.getLong(row);
@@ -175,7 +176,7 @@ enum WorkerColumn {
                 entry,
                 ENLISTED_AT.getLong(row),
                 TURN.getInt(row),
-                NEXT_TURN_AT.getLongOr(row, WorkerSnapshot.NEVER),
+                NEXT_TURN_AT.getLongOr(row, Deadline.NEVER),
                 endedAt,
                 endedAt == 0 ? null : readCauseOfEnd(row));
     }
@@ -201,7 +202,7 @@ enum WorkerColumn {
 
     private static WorkerSnapshot.@Nullable Cause readCauseOfEnd(ResultSet row) throws SQLException {
         boolean isFinished = FINISHED.getFlag(row);
-        return row.wasNull() ? null : isFinished ? WorkerSnapshot.Cause.FALLEN : WorkerSnapshot.Cause.TERMINATED;
+        return row.wasNull() ? null : isFinished ? WorkerSnapshot.Cause.FINISHED : WorkerSnapshot.Cause.TERMINATED;
     }
 
     String sqlName() {

@@ -2,10 +2,10 @@ package dev.dispatch.engine.store.tables;
 
 import dev.dispatch.engine.cluster.Rosters;
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
-import dev.dispatch.engine.model.roster.WorkerSnapshot.Cause;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.model.value.WorkerSnapshot.Cause;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.StatementPipeline;
 import dev.dispatch.engine.sql.StoreException;
@@ -57,7 +57,7 @@ public record WorkerImport<S>(StoreImport<S> source, Function<S, byte[]> encoder
         WorkerEntry entry = new WorkerEntry(encoder.apply(row.state()), deadline, clock.millis());
         StoreImport.End end = row.end();
         Boolean isFinished = end == null ? null : end.isFinished();
-        Cause cause = isFinished == null ? null : isFinished ? Cause.FALLEN : Cause.TERMINATED;
+        Cause cause = isFinished == null ? null : isFinished ? Cause.FINISHED : Cause.TERMINATED;
         return new WorkerSnapshot(
                 row.name(), entry, row.enlistedAt(), row.turns(), row.nextTurnAt(), end == null ? 0 : end.at(), cause);
     }

@@ -4,7 +4,7 @@ import static dev.dispatch.engine.store.tables.WorkerColumn.UPSERT;
 
 import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.Dialect;
 import dev.dispatch.engine.sql.StoreException;

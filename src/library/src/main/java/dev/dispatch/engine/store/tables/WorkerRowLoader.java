@@ -3,10 +3,9 @@ package dev.dispatch.engine.store.tables;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RosterBytes;
-import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.store.outbox.table.OutboxTable;
 import java.nio.charset.StandardCharsets;
@@ -79,7 +78,7 @@ final class WorkerRowLoader {
     private static void restore(WorkerSnapshot worker, WorkerRoster roster) {
         roster.restore(worker);
         if (roster.saveLog().storedMark().equals(Mark.NONE)) {
-            String state = new String(WorkerEntry.of(worker).state(), StandardCharsets.UTF_8);
+            String state = new String(worker.entry().state(), StandardCharsets.UTF_8);
             if (!QueryableJson.of(state).equals(state)) {
                 roster.saveLog().requireFullSave();
             }

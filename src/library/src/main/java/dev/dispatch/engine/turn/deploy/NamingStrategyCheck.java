@@ -3,7 +3,6 @@ package dev.dispatch.engine.turn.deploy;
 import dev.dispatch.engine.cluster.Rosters;
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.model.query.Search;
-import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.settings.StartRefusedException;
@@ -59,7 +58,7 @@ public final class NamingStrategyCheck {
                 .values()
                 .stream()
                 .flatMap(Search.Result::workers)
-                .map(worker -> WorkerEntry.of(worker).state())
+                .map(worker -> worker.entry().state())
                 .toList();
     }
 }

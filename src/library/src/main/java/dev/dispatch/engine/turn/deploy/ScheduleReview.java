@@ -3,12 +3,12 @@ package dev.dispatch.engine.turn.deploy;
 import dev.dispatch.engine.cluster.RosterClient;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.CommandHandler;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.schedule.DeadlineCheck;
 import dev.dispatch.engine.model.schedule.Timing;
 import dev.dispatch.engine.model.schedule.WallClock;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.worker.UnreadableStateException;
 import dev.dispatch.worker.Workers;
@@ -111,7 +111,7 @@ public final class ScheduleReview<S> {
         List<CommandHandler.NewDeadline> changes = new ArrayList<>();
         boolean isComplete = true;
         for (WorkerSnapshot worker : page) {
-            WorkerEntry entry = WorkerEntry.of(worker);
+            WorkerEntry entry = worker.entry();
             Deadline next = newDeadline(worker, appliesDeploy, now, findings);
             if (next != null && entry.isReceiving()) {
                 isComplete = false; // the message applies the schedule only if it succeeds
@@ -126,7 +126,7 @@ public final class ScheduleReview<S> {
 
     /** Null if the deadline stays. */
     private @Nullable Deadline newDeadline(WorkerSnapshot worker, boolean appliesDeploy, long now, Findings findings) {
-        WorkerEntry entry = WorkerEntry.of(worker);
+        WorkerEntry entry = worker.entry();
         int count = entry.isReceiving() ? 0 : 1; // a busy receiver counts when it is at rest
         if (entry.isFailing()) {
             Deadline retry = DeadlineCheck.ofRetry(worker, now);

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.turn.limits;
 
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 
 /**
  * Batches the exchanges of a busy kind into rounds, because an exchange costs about the same whatever it carries. A
@@ -81,13 +81,10 @@ public final class ExchangeRounds {
         return roundAt;
     }
 
-    /**
-     * Returns the time of the extra round for a caller's deadline; {@link WorkerSnapshot#NEVER} unless it is due at
-     * once.
-     */
+    /** Returns the time of the extra round for a caller's deadline; {@link Deadline#NEVER} unless it is due at once. */
     public long planExtraRound(long dueAt, long now) {
         if (dueAt > now + AT_ONCE_MILLIS) {
-            return WorkerSnapshot.NEVER;
+            return Deadline.NEVER;
         }
         slide(now);
         present.extraRounds++;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.turn.limits;
 
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.settings.WorkerSettings;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -33,7 +33,7 @@ public final class RetryBackoff {
      */
     public static long jitteredMillis(WorkerSettings settings, int failedAttempts, WorkerSnapshot worker) {
         long delay = delayMillis(settings, failedAttempts);
-        WorkerEntry entry = WorkerEntry.of(worker);
+        WorkerEntry entry = worker.entry();
         if (Objects.requireNonNull(entry.attempt()).process().equals(UNIT_TEST)) {
             return delay;
         }

@@ -14,8 +14,9 @@ import dev.dispatch.engine.instances.Gate;
 import dev.dispatch.engine.instances.Instance;
 import dev.dispatch.engine.instances.PermitSource;
 import dev.dispatch.engine.model.query.Search;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.worker.WorkerWatch;
 import dev.dispatch.worker.Workers;
@@ -92,12 +93,12 @@ class WatchPollerTests {
 
     private WorkerSnapshot snapshot(String name) {
         byte[] state = new byte[Objects.requireNonNull(sizes.get(name))];
-        WorkerEntry entry = new WorkerEntry(state, WorkerEntry.Deadline.planned(WorkerSnapshot.NEVER, 1), 0);
-        return new WorkerSnapshot(name, entry, 0, 0, WorkerSnapshot.NEVER, 0, null);
+        WorkerEntry entry = new WorkerEntry(state, Deadline.planned(Deadline.NEVER, 1), 0);
+        return new WorkerSnapshot(name, entry, 0, 0, Deadline.NEVER, 0, null);
     }
 
     private void record(@Nullable WorkerSnapshot worker) {
-        seen.add(worker == null ? ABSENT : WorkerEntry.of(worker).state().length);
+        seen.add(worker == null ? ABSENT : worker.entry().state().length);
     }
 
     private List<Read> readsOf(String name) {

@@ -10,7 +10,6 @@ import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.partition.MigrationInfo;
 import com.hazelcast.internal.partition.impl.MigrationInterceptor;
 import dev.dispatch.engine.member.LoopbackMembers;
-import dev.dispatch.engine.model.roster.MembershipView;
 import dev.dispatch.testing.Slow;
 import java.time.Duration;
 import java.util.List;

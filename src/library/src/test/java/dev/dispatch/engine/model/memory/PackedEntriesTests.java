@@ -3,6 +3,7 @@ package dev.dispatch.engine.model.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.EntryBuilder;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import java.nio.charset.StandardCharsets;
@@ -54,7 +55,7 @@ class PackedEntriesTests {
     @Test
     void aSlightlyShorterEntryKeepsTheRow() {
         RowCodec codec = new RowCodec();
-        WorkerEntry.Deadline due = WorkerEntry.Deadline.planned(NOW, -7);
+        Deadline due = Deadline.planned(NOW, -7);
         byte[] row = codec.pack(new WorkerEntry(new byte[80], due, NOW), null);
         WorkerEntry shorter = new WorkerEntry("x".repeat(72).getBytes(StandardCharsets.UTF_8), due, NOW);
 
@@ -69,8 +70,8 @@ class PackedEntriesTests {
     }
 
     private static WorkerEntry afterTurn(long now) {
-        EntryBuilder next = new EntryBuilder(
-                new WorkerEntry(new byte[80], WorkerEntry.Deadline.planned(now + 86_400_000, -7), now));
+        EntryBuilder next =
+                new EntryBuilder(new WorkerEntry(new byte[80], Deadline.planned(now + 86_400_000, -7), now));
         next.lastDueAt = now - 100;
         next.history = History.of(now - 20, 0, History.Outcome.COMPLETED, "web-1", null, null);
         return next.build();
@@ -79,8 +80,7 @@ class PackedEntriesTests {
     private WorkerEntry randomEntry() {
         byte[] state = new byte[STATE_LENGTHS[random.nextInt(STATE_LENGTHS.length)]];
         random.nextBytes(state);
-        EntryBuilder next =
-                new EntryBuilder(new WorkerEntry(state, new WorkerEntry.Deadline(0, number(), number()), number()));
+        EntryBuilder next = new EntryBuilder(new WorkerEntry(state, new Deadline(0, number(), number()), number()));
         next.lastDueAt = number();
         next.tookMillis = (int) number();
         next.edit = (int) number();

@@ -14,10 +14,10 @@ import static org.mockito.Mockito.mock;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.sql.pool.ApplicationDatabase;
 import dev.dispatch.engine.store.outbox.PendingRow;
@@ -177,8 +177,7 @@ class ApplicationDatabaseTests {
                 OutboxRow.Operation.PUT,
                 1,
                 name,
-                new NewWorker(
-                        name, "\"🦸\"".getBytes(StandardCharsets.UTF_8), WorkerEntry.Deadline.planned(2, 3), "trace"),
+                new NewWorker(name, "\"🦸\"".getBytes(StandardCharsets.UTF_8), Deadline.planned(2, 3), "trace"),
                 null);
         Supplier<List<PendingRow>> rows = () -> OutboxRows.of(table.database(), SITES);
         TransactionTemplate transaction = new TransactionTemplate(new JdbcTransactionManager(pool));
@@ -344,7 +343,7 @@ class ApplicationDatabaseTests {
 
         assertThat(sql(url).queryForList("SELECT DISTINCT state FROM dispatch_workers", String.class))
                 .containsExactly("\"\uFFFD\"");
-        assertThat(WorkerEntry.of(table.find(SITES, "w1").orElseThrow()).state())
+        assertThat(table.find(SITES, "w1").orElseThrow().entry().state())
                 .asString(StandardCharsets.UTF_8)
                 .isEqualTo(state);
     }

@@ -8,18 +8,17 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.schedule.At;
 import dev.dispatch.engine.model.schedule.Cron;
 import dev.dispatch.engine.model.schedule.Every;
 import dev.dispatch.engine.model.schedule.Timing;
 import dev.dispatch.engine.model.value.Cutoff;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.table.OutboxLookups;
 import dev.dispatch.fixtures.TestDatabase;
@@ -154,7 +153,7 @@ class MessageRelayTests {
         table.fill(Map.of(SITES, loaded), site.now, filled -> {});
 
         assertThat(loaded.living())
-                .filteredOn(worker -> WorkerEntry.of(worker).heldUntil() > site.now)
+                .filteredOn(worker -> worker.entry().heldUntil() > site.now)
                 .map(WorkerSnapshot::name)
                 .containsExactly("every");
     }
@@ -355,7 +354,7 @@ class MessageRelayTests {
     @Test
     void backupThatHasMissedACommandSkipsTheLaterRows() {
         RelayedRoster site = new RelayedRoster(table, 9);
-        WorkerRoster backup = WorkerRoster.of(site.roster.snapshot(), site.roster.extras());
+        WorkerRoster backup = WorkerRoster.of(site.roster.snapshot());
         site.send(SITES, "Bob", 2);
         site.add(OutboxRow.Operation.RUN, "Bob");
         site.send(SITES, "Bob", 3);

@@ -4,7 +4,7 @@ import static dev.dispatch.engine.store.tables.OpenStores.SITES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package dev.dispatch.engine.store.tables;
 import dev.dispatch.engine.model.mailbox.Erasure;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
@@ -12,6 +12,7 @@ import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.store.outbox.PendingRow;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -133,7 +134,7 @@ public final class SimulatedRows {
                         roster,
                         new WorkerSnapshot(
                                 worker.name(),
-                                stored(WorkerEntry.of(worker)),
+                                stored(worker.entry()),
                                 worker.enlistedAt(),
                                 worker.turns(),
                                 worker.nextTurnAt(),
@@ -184,8 +185,7 @@ public final class SimulatedRows {
                 row.roster(),
                 new OutboxReceipt(name, row.id(), row.createdAt()),
                 row.operation().name(),
-                Objects.requireNonNullElse(
-                        row.worker(), new NewWorker(name, new byte[0], WorkerEntry.Deadline.planned(0, 0))),
+                Objects.requireNonNullElse(row.worker(), new NewWorker(name, new byte[0], Deadline.planned(0, 0))),
                 row.message(),
                 Math.max(row.createdAt(), namesake == null || namesake.isAlive() ? 0 : namesake.enlistedAt() + 1),
                 later.stream().anyMatch(operation -> operation != OutboxRow.Operation.SEND),

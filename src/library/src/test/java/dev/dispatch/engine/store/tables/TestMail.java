@@ -5,13 +5,12 @@ import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
-import dev.dispatch.engine.model.value.WorkerEntry;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -45,8 +44,7 @@ final class TestMail {
     }
 
     static OutboxRow send(RosterId roster, Message message) {
-        NewWorker initial =
-                new NewWorker(message.name(), new byte[] {'0'}, WorkerEntry.Deadline.planned(WorkerSnapshot.NEVER, 1));
+        NewWorker initial = new NewWorker(message.name(), new byte[] {'0'}, Deadline.planned(Deadline.NEVER, 1));
         return new OutboxRow(0, roster, OutboxRow.Operation.SEND, 1, message.name(), initial, message);
     }
 

@@ -10,13 +10,14 @@ import dev.dispatch.engine.model.query.Paging;
 import dev.dispatch.engine.model.query.SearchText;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
-import dev.dispatch.engine.model.roster.WorkerSnapshot.Cause;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.ManualRuns;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.WaitReason;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.model.value.WorkerSnapshot.Cause;
 import dev.dispatch.engine.sql.pool.ApplicationDatabase;
 import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.testing.DatabaseSource;
@@ -114,10 +115,10 @@ class WorkerTableTests {
                 failure,
                 null,
                 0,
-                WorkerSnapshot.NEVER,
+                Deadline.NEVER,
                 0,
                 null);
-        long next = failure == null ? WorkerSnapshot.NEVER : NOW + 7;
+        long next = failure == null ? Deadline.NEVER : NOW + 7;
         return new WorkerSnapshot(name, task, NOW, 3, next, endedAt, endedAt == 0 ? null : Cause.TERMINATED);
     }
 
@@ -143,7 +144,7 @@ class WorkerTableTests {
 
     private String state(String name) {
         WorkerSnapshot worker = load(SITES).find(name);
-        return worker == null ? "none" : new String(WorkerEntry.of(worker).state(), StandardCharsets.UTF_8);
+        return worker == null ? "none" : new String(worker.entry().state(), StandardCharsets.UTF_8);
     }
 
     @Test
@@ -185,13 +186,7 @@ class WorkerTableTests {
     private static WorkerSnapshot variant(String name, String state, int bits) {
         WorkerSnapshot worker = worker(name, bits & 1, state, null, (bits & 2) == 0 ? 0 : NOW + state.length());
         return new WorkerSnapshot(
-                name,
-                worker.state(),
-                NOW + (bits & 4),
-                bits & 8,
-                WorkerSnapshot.NEVER,
-                worker.endedAt(),
-                worker.cause());
+                name, worker.entry(), NOW + (bits & 4), bits & 8, Deadline.NEVER, worker.endedAt(), worker.cause());
     }
 
     @Test
@@ -244,7 +239,7 @@ class WorkerTableTests {
 
         assertThat(load(SITES).living())
                 .hasSize(count)
-                .allMatch(worker -> new String(WorkerEntry.of(worker).state(), StandardCharsets.UTF_8)
+                .allMatch(worker -> new String(worker.entry().state(), StandardCharsets.UTF_8)
                         .equals(worker.name().equals("w7") ? raised : largest));
     }
 
@@ -516,16 +511,16 @@ class WorkerTableTests {
                 failure,
                 null,
                 0,
-                WorkerSnapshot.NEVER,
+                Deadline.NEVER,
                 0,
                 history);
-        return new WorkerSnapshot(name, entry, NOW, 3, WorkerSnapshot.NEVER, endedAt, how);
+        return new WorkerSnapshot(name, entry, NOW, 3, Deadline.NEVER, endedAt, how);
     }
 
     @Test
     void endSavesItsCauseAndFinalEntryAlsoOverAHigherVersion() {
         List<WorkerSnapshot> ends = List.of(
-                withHistory("Finished", NOW + 2, Cause.FALLEN), withHistory("Terminated", NOW + 1, Cause.TERMINATED));
+                withHistory("Finished", NOW + 2, Cause.FINISHED), withHistory("Terminated", NOW + 1, Cause.TERMINATED));
         save(worker("Finished", NOW + 9, "1", null, 0), withHistory("Living", 0, null));
 
         Checkpoints.save(table, Map.of(SITES, ends));
@@ -545,7 +540,7 @@ class WorkerTableTests {
                 worker("Old", 1, large, null, NOW - DAY));
 
         assertThat(load(SITES).living())
-                .map(each -> WorkerEntry.of(each).state().length)
+                .map(each -> each.entry().state().length)
                 .containsExactly(1, 70_000);
         assertThat(table.heapBytes(SITES)).isBetween(70_000L, 71_000L);
     }
@@ -585,8 +580,7 @@ class WorkerTableTests {
     void anyFailureMessageIsSaved() {
         save(worker("Ada", 1, "1", new WorkerEntry.Failure(1, NOW, NOW, NOW, "no\0answer " + "🦸".charAt(0), 0), 0));
 
-        WorkerEntry task =
-                (WorkerEntry) Objects.requireNonNull(load(SITES).find("Ada")).state();
+        WorkerEntry task = Objects.requireNonNull(load(SITES).find("Ada")).entry();
         assertThat(Objects.requireNonNull(task.failure()).message()).startsWith("no\uFFFDanswer ");
     }
 
@@ -662,7 +656,7 @@ class WorkerTableTests {
                 .hasSize(database == TestDatabase.MYSQL ? 1 : 0);
         assertThat(load(SITES).living())
                 .hasSameSizeAs(values)
-                .allSatisfy(worker -> assertThat(WorkerEntry.of(worker).state())
+                .allSatisfy(worker -> assertThat(worker.entry().state())
                         .asString(StandardCharsets.UTF_8)
                         .isEqualTo(
                                 device(values.get(Integer.parseInt(worker.name().substring(1))))));

@@ -8,13 +8,13 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.schedule.WallClock;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.ManualRuns;
 import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.WaitReason;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.testkit.ManualRoster;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.testing.LoggedWarnings;
@@ -292,7 +292,7 @@ class ScheduleReviewTests {
 
     /** As a store of V1 holds it. */
     private void restore(String name, String state, long lastDueAt, Instant next) {
-        restore(name, state, lastDueAt, new Deadline(next.toEpochMilli(), Deadline.UNKNOWN, WorkerSnapshot.NEVER));
+        restore(name, state, lastDueAt, new Deadline(next.toEpochMilli(), Deadline.UNKNOWN, Deadline.NEVER));
     }
 
     private void restore(String name, String state, long lastDueAt, Deadline next) {
@@ -346,11 +346,7 @@ class ScheduleReviewTests {
     @Test
     void upgradeWakesNoWorkerWhoseTimeIsBeforeItsLastTurn() {
         Instant earlier = START.minus(ofHours(1));
-        restore(
-                "Ada",
-                "0",
-                START.toEpochMilli(),
-                Deadline.planned(WorkerSnapshot.NEVER, earlier.toEpochMilli() << 3 | 3));
+        restore("Ada", "0", START.toEpochMilli(), Deadline.planned(Deadline.NEVER, earlier.toEpochMilli() << 3 | 3));
 
         deploy(Schedule.at(earlier));
         workers.pass(ofDays(1));
@@ -389,8 +385,8 @@ class ScheduleReviewTests {
     @Test
     void turnThatAReleasedVersionHasTakenAtATruncatedTimeIsNotRepeated() {
         long millis = START.toEpochMilli();
-        restore("Ada", "0", millis, Deadline.planned(WorkerSnapshot.NEVER, millis << 3 | 3));
-        restore("Older", "0", millis, Deadline.planned(WorkerSnapshot.NEVER, Deadline.UNKNOWN));
+        restore("Ada", "0", millis, Deadline.planned(Deadline.NEVER, millis << 3 | 3));
+        restore("Older", "0", millis, Deadline.planned(Deadline.NEVER, Deadline.UNKNOWN));
 
         deploy(Schedule.at(START.plusNanos(200_000)));
         workers.put("Ada", 7);

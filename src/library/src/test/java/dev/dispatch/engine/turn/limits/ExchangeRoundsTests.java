@@ -2,7 +2,7 @@ package dev.dispatch.engine.turn.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.simulation.VirtualTime;
 import java.util.HashSet;
 import java.util.Set;
@@ -58,7 +58,7 @@ class ExchangeRoundsTests {
     void noRoundBeginsWithoutAReason() {
         roundAfter(5_000, 60_000);
 
-        assertThat(rounds.advance(WorkerSnapshot.NEVER, NOW + 490)).isEqualTo(NOW);
+        assertThat(rounds.advance(Deadline.NEVER, NOW + 490)).isEqualTo(NOW);
         assertThat(rounds.advance(NOW + 500, NOW + 500)).isEqualTo(NOW + 500);
     }
 
@@ -66,7 +66,7 @@ class ExchangeRoundsTests {
     void nothingIsServedEarlyAfterTheClockSteppedBack() {
         roundAfter(5_000, 60_000);
 
-        assertThat(rounds.advance(WorkerSnapshot.NEVER, NOW - 300)).isEqualTo(NOW - 300);
+        assertThat(rounds.advance(Deadline.NEVER, NOW - 300)).isEqualTo(NOW - 300);
     }
 
     @Test

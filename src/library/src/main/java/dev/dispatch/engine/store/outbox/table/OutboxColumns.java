@@ -3,9 +3,9 @@ package dev.dispatch.engine.store.outbox.table;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
 import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.sql.Upsert;
 import dev.dispatch.engine.store.outbox.PendingRow;
 import java.nio.charset.StandardCharsets;
@@ -92,7 +92,7 @@ public final class OutboxColumns {
         NewWorker worker = new NewWorker(
                 receipt.name(),
                 state.getBytes(StandardCharsets.UTF_8),
-                WorkerEntry.Deadline.planned(row.getLong("next_turn_at"), row.getLong("schedule")),
+                Deadline.planned(row.getLong("next_turn_at"), row.getLong("schedule")),
                 row.getString("trace"));
         long enlistAt = Math.max(receipt.createdAt(), row.getLong("last_gone") + 1);
         return new PendingRow(

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.model.roster;
+package dev.dispatch.engine.model.value;
 
 import org.jspecify.annotations.Nullable;
 

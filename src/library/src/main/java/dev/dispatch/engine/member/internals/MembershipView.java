@@ -1,4 +1,4 @@
-package dev.dispatch.engine.model.roster;
+package dev.dispatch.engine.member.internals;
 
 import java.util.Set;
 import java.util.UUID;

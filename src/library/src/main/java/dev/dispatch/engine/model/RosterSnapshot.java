@@ -1,25 +1,35 @@
 package dev.dispatch.engine.model;
 
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.memory.Tombstones;
 import dev.dispatch.engine.model.value.MailSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Attempt;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of all parts of a {@link WorkerRoster}. It is sent to a new replica together with the
- * {@link RosterSnapshot}. A map travels as two arrays, first its keys and then its values.
+ * The state of all parts of a {@link WorkerRoster}, as it is sent to a new replica. A map travels as two arrays, first
+ * its keys and then its values.
  *
- * @param entries one for each slot
+ * @param names one for each slot, like the next four components
+ * @param commandsAt when each command was executed, in the time of the cluster
  * @param deferred the bits of {@link EntryColumns#deferred}
  * @param saves null without a store
  */
 @SuppressWarnings("ArrayRecordComponent") // sent, never compared
-public record WorkerRosterSnapshot(
+public record RosterSnapshot(
+        String[] names,
+        int[] turns,
+        long[] nextTurnAt,
+        long[] enlistedAt,
         WorkerEntry[] entries,
+        Tombstones.Columns tombstones,
+        List<UUID> commands,
+        long[] commandsAt,
+        int[] answers,
         long[] deferred,
         SaveLog.@Nullable Snapshot saves,
         boolean isInMinority,

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.model.roster;
+package dev.dispatch.engine.model.value;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,36 +15,33 @@ import org.jspecify.annotations.Nullable;
  */
 public record WorkerSnapshot(
         String name,
-        Record state,
+        WorkerEntry entry,
         long enlistedAt,
         int turns,
         long nextTurnAt,
         long endedAt,
         @Nullable Cause cause,
         @Nullable String messageFailure) {
-    /** The deadline of something that is never due. */
-    public static final long NEVER = Long.MAX_VALUE;
-
-    /** Why a worker is gone. The names are part of the protocol and of stores. */
+    /** Why a worker is gone. */
     public enum Cause {
         /** Its own turn has ended it. */
-        FALLEN,
+        FINISHED,
         TERMINATED
     }
 
     public WorkerSnapshot(
             String name,
-            Record state,
+            WorkerEntry entry,
             long enlistedAt,
             int turns,
             long nextTurnAt,
             long endedAt,
             @Nullable Cause cause) {
-        this(name, state, enlistedAt, turns, nextTurnAt, endedAt, cause, null);
+        this(name, entry, enlistedAt, turns, nextTurnAt, endedAt, cause, null);
     }
 
     public WorkerSnapshot withMessageFailure(String failure) {
-        return new WorkerSnapshot(name, state, enlistedAt, turns, nextTurnAt, endedAt, cause, failure);
+        return new WorkerSnapshot(name, entry, enlistedAt, turns, nextTurnAt, endedAt, cause, failure);
     }
 
     public boolean isAlive() {
@@ -52,6 +49,6 @@ public record WorkerSnapshot(
     }
 
     public WorkerSnapshot ended(@Nullable Cause why, long at) {
-        return new WorkerSnapshot(name, state, enlistedAt, turns, nextTurnAt, at, why);
+        return new WorkerSnapshot(name, entry, enlistedAt, turns, nextTurnAt, at, why);
     }
 }
