@@ -5,7 +5,7 @@ import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.cluster.ClusterMonitor;
 import dev.dispatch.engine.cluster.Rosters;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
-import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.cluster.protocol.UpdateCommand;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.settings.WorkerSettings;
@@ -195,7 +195,7 @@ final class ForeignKinds {
 
         /** The row waits, because only the bean knows the schedule of the new state. */
         @Override
-        public WorkerCommand.@Nullable UpdateWorker replacement(WorkerSnapshot worker, NewWorker row) {
+        public UpdateCommand.@Nullable UpdateWorker replacement(WorkerSnapshot worker, NewWorker row) {
             return null;
         }
     }

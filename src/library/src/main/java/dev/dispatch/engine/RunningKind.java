@@ -10,7 +10,7 @@ import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.RosterMerges;
 import dev.dispatch.engine.cluster.Rosters;
 import dev.dispatch.engine.cluster.protocol.FindHeapShortage;
-import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.instances.GridMember;
 import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.lifecycle.WorkerEvents;
@@ -261,7 +261,7 @@ public final class RunningKind {
 
     private RosterCount countOwnWorkers() {
         return rosters
-                .submit(rosters.own(), new WorkerCommand.CountWorkers())
+                .submit(rosters.own(), new RosterQuery.CountWorkers())
                 .toCompletableFuture()
                 .orTimeout(1, TimeUnit.SECONDS)
                 .join()

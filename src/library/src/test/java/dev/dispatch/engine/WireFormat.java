@@ -15,7 +15,6 @@ import dev.dispatch.engine.metrics.TaskFailures;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.RosterMail;
 import dev.dispatch.engine.model.RosterSnapshot;
-import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Envelope;
@@ -57,13 +56,12 @@ public final class WireFormat {
             TurnResult.Outcome.class, "turn-outcome",
             RosterMail.SendResult.class, "send-result",
             CommandHandler.UpdateResult.class, "update-result",
-            SaveLog.Comparison.class, "comparison",
             ApplyOutbox.Result.class, "outbox-result",
             Envelope.Status.class, "envelope-status"); // in the hash of a mark
 
     /** The classes that travel with the components of other records. */
     private static final Map<Class<?>, List<Class<?>>> SENT_AS = Map.of(
-            WorkerRoster.class, List.of(RosterSnapshot.class, RosterSnapshot.class),
+            WorkerRoster.class, List.of(RosterSnapshot.class),
             DurableCommand.class, List.of(DurableCommand.Request.class));
 
     private final Config withoutStore = config(Optional.empty());

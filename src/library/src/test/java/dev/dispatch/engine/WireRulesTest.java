@@ -37,9 +37,8 @@ class WireRulesTest {
     static void eachEnumWhoseOrdinalIsUsedIsListed(JavaClasses classes) {
         Stream<Class<?>> used = classes.stream()
                 .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
-                .filter(call -> call.getName().equals("ordinal")
-                        && call.getTargetOwner().isEnum()
-                        && !isSwitch(call))
+                .filter(call -> call.getTargetOwner().isEnum()
+                        && (isCall(call, "ordinal", "ordinal") || isCall(call, "values", "AnswerCodec")))
                 .map(call -> call.getTargetOwner().reflect());
 
         assertThat(used.distinct())
@@ -47,16 +46,17 @@ class WireRulesTest {
                 .hasSameElementsAs(WireFormat.ORDINALS.keySet());
     }
 
-    /** The compiler also calls {@code ordinal} for each switch, so only the source can tell. */
-    private static boolean isSwitch(JavaAccess<?> call) {
+    /** The compiler also calls these methods for each switch, so only a word in the source can tell. */
+    private static boolean isCall(JavaAccess<?> call, String method, String word) {
         JavaClass origin = call.getOriginOwner();
         String file = origin.getPackageName().replace('.', '/') + "/"
                 + origin.getSourceCodeLocation().getSourceFileName();
-        return origin.getModifiers().contains(JavaModifier.SYNTHETIC)
-                || Stream.of(Path.of("src/library/src/main/java", file))
+        return call.getName().equals(method)
+                && !origin.getModifiers().contains(JavaModifier.SYNTHETIC)
+                && Stream.of(Path.of("src/library/src/main/java", file))
                         .filter(Files::exists)
-                        .noneMatch(source -> linesOf(source, UTF_8)
+                        .anyMatch(source -> linesOf(source, UTF_8)
                                 .get(call.getLineNumber() - 1)
-                                .contains("ordinal"));
+                                .contains(word));
     }
 }

@@ -1,9 +1,8 @@
 package dev.dispatch.simulation;
 
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.engine.cluster.protocol.MessageCommand;
 import dev.dispatch.engine.cluster.protocol.RosterCommand;
-import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.cluster.protocol.SendCommand;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
@@ -22,15 +21,17 @@ import org.jspecify.annotations.Nullable;
 record MessageBugs(WorkerSimulation world) {
 
     /** Replaces the command of a call that has arrived at the owner. */
-    RosterCommand<Integer> tamper(RosterCommand<Integer> command, WorkerRoster roster) {
-        if (!(command instanceof MessageCommand.Send send)) {
+    RosterCommand<?> tamper(RosterCommand<?> command, WorkerRoster roster) {
+        if (!(command instanceof SendCommand.Send send)) {
             return command;
         }
         Integer answer = roster.processedCommands().answerTo(send.command());
         boolean isForgotten = answer != null
                 && world.bug
-                        == (send.isConflict(answer) ? PlantedBug.REFUSAL_IS_FORGOTTEN : PlantedBug.SEND_IS_FORGOTTEN);
-        return new MessageCommand.Send(
+                        == (send.isConflict(send.answers().decode(answer))
+                                ? PlantedBug.REFUSAL_IS_FORGOTTEN
+                                : PlantedBug.SEND_IS_FORGOTTEN);
+        return new SendCommand.Send(
                 isForgotten ? world.newId() : send.command(),
                 send.message(),
                 send.initial(),
@@ -44,8 +45,8 @@ record MessageBugs(WorkerSimulation world) {
     <R extends @Nullable Object> @Nullable EntryProcessor<Integer, WorkerRoster, R> tamperBackup(
             @Nullable EntryProcessor<Integer, WorkerRoster, R> replay, Object command) {
         return world.bug == PlantedBug.BACKUP_CHECKS_LIMIT
-                        && (Object) replay instanceof WorkerCommand.Timed timed
-                        && timed.command() instanceof MessageCommand.Accept
+                        && (Object) replay instanceof RosterCommand.Timed<?> timed
+                        && timed.command() instanceof SendCommand.Accept
                 ? (EntryProcessor<Integer, WorkerRoster, R>) command
                 : replay;
     }

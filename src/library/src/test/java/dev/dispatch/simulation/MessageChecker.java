@@ -2,6 +2,7 @@ package dev.dispatch.simulation;
 
 import dev.dispatch.engine.cluster.protocol.DurableCommand;
 import dev.dispatch.engine.cluster.protocol.MessageCommand;
+import dev.dispatch.engine.cluster.protocol.SendCommand;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
@@ -70,7 +71,7 @@ final class MessageChecker {
 
     /** An owner has run a command. */
     void ran(Object command, SimulatedReplica replica) {
-        if (command instanceof MessageCommand.Send send) {
+        if (command instanceof SendCommand.Send send) {
             sent.put(send.message().id(), world.senders.find(send.message()));
             if (lacksWorker(replica, send)) {
                 withoutWorker.add(world.senders.find(send.message()));
@@ -81,7 +82,7 @@ final class MessageChecker {
         checkBound(replica);
     }
 
-    private static boolean lacksWorker(SimulatedReplica replica, MessageCommand.Send send) {
+    private static boolean lacksWorker(SimulatedReplica replica, SendCommand.Send send) {
         WorkerRoster roster = replica.roster();
         return roster != null && roster.find(send.message().name()) == null;
     }
@@ -109,18 +110,19 @@ final class MessageChecker {
     /** Whether a backup is about to replay a send for the first time, and the owner has accepted that send. */
     boolean isNewAndAccepted(Object command, @Nullable Object answer, SimulatedReplica backup) {
         WorkerRoster roster = backup.roster();
-        return command instanceof MessageCommand.Send send
+        return command instanceof SendCommand.Send send
                 && roster != null
                 && roster.isLoaded()
                 && roster.processedCommands().answerTo(send.command()) == null
-                && !send.isConflict(
-                        answer instanceof DurableCommand.Reply reply
-                                ? reply.answer()
-                                : (int) Objects.requireNonNull(answer));
+                && !send.isConflict(send.answers()
+                        .decode(
+                                answer instanceof DurableCommand.Reply reply
+                                        ? reply.answer()
+                                        : (int) Objects.requireNonNull(answer)));
     }
 
     /** The sender relies on the confirmation of a backup, even if that backup has missed earlier changes. */
-    void checkKept(MessageCommand.Send send, SimulatedReplica backup) {
+    void checkKept(SendCommand.Send send, SimulatedReplica backup) {
         Message message = send.message();
         MailSnapshot mail = Objects.requireNonNull(backup.roster()).snapshot().mail();
         // A merge keeps the keys of ended workers, but the journal forgets their steps

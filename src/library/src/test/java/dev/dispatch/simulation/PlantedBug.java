@@ -3,7 +3,7 @@ package dev.dispatch.simulation;
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.cluster.protocol.DurableCommand;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
-import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.cluster.protocol.UpdateCommand;
 import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.roster.RosterId;
@@ -186,7 +186,7 @@ enum PlantedBug {
             DurableCommand.Request request, WorkerRoster roster, MessageBugs messageBugs) {
         return new DurableCommand.Request(
                 request.kind(),
-                this == UPDATE_IGNORES_REVISION && request.command() instanceof WorkerCommand.UpdateWorker update
+                this == UPDATE_IGNORES_REVISION && request.command() instanceof UpdateCommand.UpdateWorker update
                         ? withPresentRevision(update, roster)
                         : messageBugs.tamper(request.command(), roster),
                 this == CALL_SKIPS_STORE
@@ -199,10 +199,10 @@ enum PlantedBug {
                 request.ticket());
     }
 
-    private static WorkerCommand.UpdateWorker withPresentRevision(
-            WorkerCommand.UpdateWorker update, WorkerRoster roster) {
+    private static UpdateCommand.UpdateWorker withPresentRevision(
+            UpdateCommand.UpdateWorker update, WorkerRoster roster) {
         WorkerSnapshot worker = roster.find(update.name());
-        return new WorkerCommand.UpdateWorker(
+        return new UpdateCommand.UpdateWorker(
                 update.command(),
                 update.name(),
                 update.enlistedAt(),
@@ -213,13 +213,13 @@ enum PlantedBug {
                 update.now());
     }
 
-    private SaveCommand<Integer> tamper(SaveCommand.Compare compare, WorkerRoster roster) {
-        SaveLog.Comparison truth = SaveLog.Comparison.values()[compare.run(SimulatedReplica.copy(roster))];
+    private SaveCommand<SaveCommand.Compared> tamper(SaveCommand.Compare compare, WorkerRoster roster) {
+        SaveLog.Comparison truth = compare.run(SimulatedReplica.copy(roster)).result();
         if (this == COMPARE_KEEPS_STALE_ROSTER && truth == SaveLog.Comparison.DIVERGED && roster.isLoaded()) {
             return new SaveCommand.Compare(compare.known(), compare.known(), compare.epoch());
         }
         return this == RESTORED_DATABASE_WINS && truth == SaveLog.Comparison.WENT_BACK
-                ? any -> SaveLog.Comparison.DIVERGED.ordinal()
+                ? any -> new SaveCommand.Compared(SaveLog.Comparison.DIVERGED)
                 : compare;
     }
 

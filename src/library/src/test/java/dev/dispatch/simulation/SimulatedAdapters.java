@@ -8,9 +8,10 @@ import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.Rosters;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
+import dev.dispatch.engine.cluster.protocol.ExchangeOperation;
+import dev.dispatch.engine.cluster.protocol.ExchangeTurns;
 import dev.dispatch.engine.cluster.protocol.OwnerClocks;
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
-import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.instances.Gate;
 import dev.dispatch.engine.instances.Instance;
 import dev.dispatch.engine.instances.Instances;
@@ -132,8 +133,7 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
 
     private CompletableFuture<Exchange.Answer> exchange(int key, Exchange exchange, Exchange.Watcher watcher) {
         Exchange sent = world.bug.tamper(exchange, instance.member.replicas[key], world.messageBugs);
-        var command = new WorkerCommand.ExchangeOperation(
-                new WorkerCommand.ExchangeTurns(sent, !world.scenario.hasStore()), watcher);
+        var command = new ExchangeOperation(new ExchangeTurns(sent, !world.scenario.hasStore()), watcher);
         return instance.submit(key, command).thenApply(command::answer).thenApply(world.messageBugs::tamper);
     }
 

@@ -6,16 +6,17 @@ import com.hazelcast.core.ReadOnly;
 import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.dispatch.engine.cluster.protocol.DurableCommand;
+import dev.dispatch.engine.cluster.protocol.ExchangeOperation;
 import dev.dispatch.engine.cluster.protocol.MemoryCommand;
-import dev.dispatch.engine.cluster.protocol.MessageCommand;
-import dev.dispatch.engine.cluster.protocol.RosterCommand;
+import dev.dispatch.engine.cluster.protocol.RosterOperation;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
-import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.cluster.protocol.SendCommand;
 import dev.dispatch.engine.member.transport.BackupPolicy;
 import dev.dispatch.engine.member.transport.Deferrable;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.store.outbox.ApplyOutbox;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -103,16 +104,18 @@ final class SimulatedInvocation<R extends @Nullable Object> {
         world.messages.ran(command(), replica);
         world.log(
                 "%s runs %s: %s",
-                owner, this, result instanceof long[] || result instanceof RosterCheckpoint ? "" : result);
-        if (received instanceof RosterCommand.MergeRoster merge) {
+                owner,
+                this,
+                result instanceof long[] || result instanceof ApplyOutbox.Results || result instanceof RosterCheckpoint
+                        ? ""
+                        : result);
+        if (received instanceof RosterOperation.MergeRoster merge) {
             world.replicas.merged(Objects.requireNonNullElse(present, merge.other()), merge.other(), replica.workers());
         } else {
             world.turns.changed(owner, before, replica.workers());
             waits.check(replica.roster());
         }
-        if (received instanceof WorkerCommand.ExchangeOperation handOut
-                && present != null
-                && !world.scenario.hasStore()) {
+        if (received instanceof ExchangeOperation handOut && present != null && !world.scenario.hasStore()) {
             world.replicas.checkVersion(handOut.command().exchange(), before, present);
         }
         EntryProcessor<Integer, WorkerRoster, R> replay =
@@ -132,9 +135,9 @@ final class SimulatedInvocation<R extends @Nullable Object> {
         if (sent instanceof HazelcastInstanceAware aware) {
             aware.setHazelcastInstance(member.instance.hazelcast);
         }
-        return sent instanceof RosterCommand.LoadRoster load
+        return sent instanceof RosterOperation.LoadRoster load
                 ? (EntryProcessor<Integer, WorkerRoster, R>)
-                        new RosterCommand.LoadRoster(SimulatedReplica.copy(load.loaded()))
+                        new RosterOperation.LoadRoster(SimulatedReplica.copy(load.loaded()))
                 : sent;
     }
 
@@ -160,7 +163,7 @@ final class SimulatedInvocation<R extends @Nullable Object> {
                 boolean mustKeep = world.messages.isNewAndAccepted(command(), result, replica);
                 world.journals.process(replay, replica);
                 if (mustKeep) {
-                    world.messages.checkKept((MessageCommand.Send) command(), replica);
+                    world.messages.checkKept((SendCommand.Send) command(), replica);
                 }
                 if (isAwaited) {
                     respond(backup, result);
@@ -219,7 +222,7 @@ final class SimulatedInvocation<R extends @Nullable Object> {
                 .formatted(
                         command instanceof SaveCommand.Compare
                                 ? command
-                                : command instanceof MessageCommand.Send send
+                                : command instanceof SendCommand.Send send
                                         ? "Send m" + world.senders.find(send.message()).number
                                         : command.getClass().getSimpleName(),
                         caller,

@@ -1,6 +1,6 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.cluster.protocol.RosterCommand;
+import dev.dispatch.engine.cluster.protocol.RosterOperation;
 import dev.dispatch.engine.instances.Gate;
 import dev.dispatch.engine.model.WorkerRoster;
 import java.util.Comparator;
@@ -92,13 +92,14 @@ final class SimulatedMerges implements Gate.MergeProgress {
 
     private void send(int key, WorkerRoster roster) {
         instance.after(world.random.nextInt(1_000), () -> {
-            var _ = instance.submit(key, new RosterCommand.MergeRoster(roster)).whenComplete((done, failure) -> {
-                if (failure == null) {
-                    unfinished--;
-                } else {
-                    send(key, roster);
-                }
-            });
+            var _ = instance.submit(key, new RosterOperation.MergeRoster(roster))
+                    .whenComplete((done, failure) -> {
+                        if (failure == null) {
+                            unfinished--;
+                        } else {
+                            send(key, roster);
+                        }
+                    });
         });
     }
 }

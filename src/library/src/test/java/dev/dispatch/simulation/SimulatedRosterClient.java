@@ -43,9 +43,9 @@ final class SimulatedRosterClient implements KindConnection<State> {
     }
 
     @Override
-    public int change(Map<Integer, ? extends RosterCommand<Integer>> sent) {
+    public <A> List<A> execute(Map<Integer, ? extends RosterCommand<A>> sent) {
         commands++;
-        return use(() -> instance.client.change(sent));
+        return use(() -> instance.client.execute(sent));
     }
 
     @Override

@@ -5,7 +5,7 @@ import dev.dispatch.engine.cluster.protocol.FollowUpCommand;
 import dev.dispatch.engine.cluster.protocol.FollowUpCommand.Batch;
 import dev.dispatch.engine.cluster.protocol.FollowUpCommand.Batches;
 import dev.dispatch.engine.cluster.protocol.MessageCommand;
-import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.cluster.protocol.UpdateCommand;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.query.NameFilter;
@@ -72,7 +72,7 @@ public record FollowUpDelivery(Function<String, @Nullable KindConnection<?>> kin
             List<KeyCheck> checks = batches.unchecked().stream()
                     .map(each -> client.checkKey(each, 0))
                     .toList();
-            client.change(Map.of(key, new MessageCommand.Settle(ids, checks, clock.millis())));
+            client.execute(Map.of(key, new MessageCommand.Settle(ids, checks, clock.millis())));
             return Progress.ADVANCED;
         }
         if (batches != null && !batches.awaitingSuccessor().isEmpty()) {
@@ -180,7 +180,7 @@ public record FollowUpDelivery(Function<String, @Nullable KindConnection<?>> kin
         }
     }
 
-    private WorkerCommand.@Nullable UpdateWorker replacement(KindConnection<?> client, OutboxRow row) {
+    private UpdateCommand.@Nullable UpdateWorker replacement(KindConnection<?> client, OutboxRow row) {
         WorkerSnapshot worker = row.operation() == OutboxRow.Operation.PUT
                 ? client.lookUp(row.name()).worker()
                 : null;

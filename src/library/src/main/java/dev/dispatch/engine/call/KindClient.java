@@ -11,7 +11,7 @@ import dev.dispatch.engine.cluster.heap.HeapLimit;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.RosterCommand;
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
-import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.cluster.protocol.UpdateCommand;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
@@ -173,12 +173,12 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
     // ---- For KindWorkers
 
     @Override
-    public int change(Map<Integer, ? extends RosterCommand<Integer>> commands) {
+    public <A> List<A> execute(Map<Integer, ? extends RosterCommand<A>> commands) {
         changes.readLock().lock();
         try {
             ReplicatingClient cluster = accepting().cluster();
             cluster.gate().requireNotSuspended();
-            return CallerRules.isAfterCommit() ? cluster.changeAfterCommit(commands) : cluster.change(commands);
+            return CallerRules.isAfterCommit() ? cluster.executeAfterCommit(commands) : cluster.execute(commands);
         } finally {
             changes.readLock().unlock();
         }
@@ -391,7 +391,7 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
     }
 
     @Override
-    public WorkerCommand.@Nullable UpdateWorker replacement(WorkerSnapshot worker, NewWorker row) {
+    public UpdateCommand.@Nullable UpdateWorker replacement(WorkerSnapshot worker, NewWorker row) {
         return workers.updater.commands.forOutboxRow(worker, row);
     }
 }

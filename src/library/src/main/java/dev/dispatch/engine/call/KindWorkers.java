@@ -3,6 +3,7 @@ package dev.dispatch.engine.call;
 import dev.dispatch.engine.call.watch.Watches;
 import dev.dispatch.engine.cluster.protocol.MessageCommand;
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
+import dev.dispatch.engine.cluster.protocol.SendCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.PresentFailure;
@@ -214,8 +215,8 @@ public class KindWorkers<S> implements Workers<S> {
 
     private SendResult offer(Message message, @Nullable NewWorker initial, KeyCheck key) {
         int limit = kind.settings().maxMessages();
-        MessageCommand send = new MessageCommand.Send(UUID.randomUUID(), message, initial, key, limit, clock.millis());
-        return SendResult.values()[rosters.change(message.name(), send)];
+        SendCommand send = new SendCommand.Send(UUID.randomUUID(), message, initial, key, limit, clock.millis());
+        return rosters.change(message.name(), send);
     }
 
     /** Delivers a message whose sender has committed, and so cannot be refused. The sender has reserved the memory. */
@@ -429,7 +430,7 @@ public class KindWorkers<S> implements Workers<S> {
     /** Finds the end of a worker that is absent. Asks the roster first, because ends move from there to the store. */
     Optional<WorkerSnapshot> lastEnd(String name) {
         long since = clock.millis() - kind.settings().keepEnded().toMillis();
-        return rosters.query(Set.of(rosters.key(name)), new WorkerCommand.FindLastEnd(name)).values().stream()
+        return rosters.query(Set.of(rosters.key(name)), new RosterQuery.FindLastEnd(name)).values().stream()
                 .flatMap(found -> Stream.ofNullable(found.worker()))
                 .filter(ended -> ended.endedAt() >= since)
                 .findAny()

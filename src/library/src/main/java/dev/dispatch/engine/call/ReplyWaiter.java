@@ -112,10 +112,9 @@ public record ReplyWaiter(
     private boolean claim(Message message, Reply reply) {
         try {
             return rosters.change(
-                            message.name(),
-                            new MessageCommand.ClaimReply(
-                                    UUID.randomUUID(), message.name(), message.id(), reply.token(), clock.millis()))
-                    > 0;
+                    message.name(),
+                    new MessageCommand.ClaimReply(
+                            UUID.randomUUID(), message.name(), message.id(), reply.token(), clock.millis()));
         } catch (WorkersUnavailableException e) {
             // The claim may have removed the dead letter, so the caller must learn of a failure
             String outcome = reply.isFailure() ? "failure (" + reply.failure() + ")" : "success";

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.call;
 
-import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.cluster.protocol.UpdateCommand;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.roster.ArrayBytes;
 import dev.dispatch.engine.model.value.Deadline;
@@ -103,9 +103,9 @@ final class StateUpdater<S> {
         }
     }
 
-    private CommandHandler.UpdateResult replace(WorkerSnapshot worker, WorkerCommand.UpdateWorker update) {
+    private CommandHandler.UpdateResult replace(WorkerSnapshot worker, UpdateCommand.UpdateWorker update) {
         rosters.reserve(ArrayBytes.growth(worker.entry().state(), update.state()));
-        return CommandHandler.UpdateResult.values()[rosters.change(worker.name(), update)];
+        return rosters.change(worker.name(), update);
     }
 
     private @Nullable WorkerSnapshot snapshot(String name) {

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.call;
 
-import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.cluster.protocol.UpdateCommand;
 import dev.dispatch.engine.model.roster.ProcessedCommands;
 import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.NewWorker;
@@ -25,7 +25,7 @@ record UpdateCommands<S>(WorkerKind<S> kind, InstantSource clock) {
      * The command for a change that builds on the present state. The turn keeps its id, because a failed attempt may
      * have had its side effect. Like each command here, it fails if the worker has changed since this snapshot.
      */
-    WorkerCommand.UpdateWorker forUpdate(WorkerSnapshot worker, Deadline before, S state, byte[] json) {
+    UpdateCommand.UpdateWorker forUpdate(WorkerSnapshot worker, Deadline before, S state, byte[] json) {
         // The schedule matters only in a delay, and the comparison reads the state again
         boolean endsDelay = worker.entry().waitReason().isDelayed() && kind.hasChangedSchedule(worker, state);
         StateChange change = endsDelay ? StateChange.SAME_TURN : StateChange.SAME_SCHEDULE;
@@ -33,7 +33,7 @@ record UpdateCommands<S>(WorkerKind<S> kind, InstantSource clock) {
     }
 
     /** The command for a {@code put}, which begins another turn unless its state is equal. */
-    WorkerCommand.UpdateWorker forPut(UUID id, WorkerSnapshot worker, S state, byte[] json) {
+    UpdateCommand.UpdateWorker forPut(UUID id, WorkerSnapshot worker, S state, byte[] json) {
         WorkerEntry entry = worker.entry();
         boolean isEqual =
                 (entry.isFailing() || entry.crashes() > 0) && kind.codec().isEqual(state, entry.state());
@@ -53,7 +53,7 @@ record UpdateCommands<S>(WorkerKind<S> kind, InstantSource clock) {
      * The command for a {@code put} from the outbox. Another version of the application may have written a state that
      * this version cannot read or schedule. The worker then gets the deadline in the row.
      */
-    WorkerCommand.UpdateWorker forOutboxRow(WorkerSnapshot worker, NewWorker row) {
+    UpdateCommand.UpdateWorker forOutboxRow(WorkerSnapshot worker, NewWorker row) {
         byte[] json = row.state();
         try {
             return forPut(
@@ -86,9 +86,9 @@ record UpdateCommands<S>(WorkerKind<S> kind, InstantSource clock) {
         }
     }
 
-    private WorkerCommand.UpdateWorker command(
+    private UpdateCommand.UpdateWorker command(
             UUID id, WorkerSnapshot worker, byte[] json, StateChange change, Deadline next) {
-        return new WorkerCommand.UpdateWorker(
+        return new UpdateCommand.UpdateWorker(
                 id, worker.name(), worker.enlistedAt(), worker.entry().revision(), json, change, next, clock.millis());
     }
 }

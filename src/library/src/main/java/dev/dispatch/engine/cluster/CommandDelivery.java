@@ -29,7 +29,7 @@ import java.util.concurrent.TimeoutException;
  * <p>A roster forgets the ids of commands at a load, and after some time. A delayed copy could then run a command
  * twice. So a command expires at a deadline, and at the roster's next load.
  */
-final class CommandDelivery {
+final class CommandDelivery<A> {
 
     /** How soon a waiting caller notices that the gate or the owner has changed. */
     private static final long RECHECK_MILLIS = 50;
@@ -57,7 +57,7 @@ final class CommandDelivery {
     private final Acknowledgments acknowledgments;
     private final Acknowledge rule;
     private final int key;
-    private final RosterCommand<Integer> command;
+    private final RosterCommand<A> command;
     private final long deadline;
 
     /** The copies without an outcome. A slow outcome of an earlier copy is as good as that of the last one. */
@@ -88,7 +88,7 @@ final class CommandDelivery {
             Acknowledgments acknowledgments,
             Acknowledge rule,
             int key,
-            RosterCommand<Integer> command) {
+            RosterCommand<A> command) {
         this.client = client;
         this.acknowledgments = acknowledgments;
         this.rule = command.requiresStore() ? Acknowledge.STORED : rule;
@@ -232,8 +232,8 @@ final class CommandDelivery {
         retryAt = client.nanoTime().getAsLong();
     }
 
-    int answer() {
-        return answer;
+    A answer() {
+        return command.answers().decode(answer);
     }
 
     boolean mayHaveRun() {

@@ -9,7 +9,6 @@ import dev.dispatch.engine.cluster.protocol.FindHeapShortage;
 import dev.dispatch.engine.cluster.protocol.MemoryCommand;
 import dev.dispatch.engine.cluster.protocol.RosterCommand;
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
-import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.instances.Gate;
 import dev.dispatch.engine.instances.Instance;
 import dev.dispatch.engine.instances.Instances;
@@ -130,58 +129,56 @@ public class ReplicatingClient implements RosterClient {
     // Changes
 
     @Override
-    public int change(Map<Integer, ? extends RosterCommand<Integer>> commands) {
-        return change(commands, properties().store().acknowledge());
+    public <A> List<A> execute(Map<Integer, ? extends RosterCommand<A>> commands) {
+        return execute(commands, properties().store().acknowledge());
     }
 
     /**
      * Makes a change whose caller cannot roll back. A refusal would lose it, so an outage of the store does not refuse
      * it.
      */
-    public int changeAfterCommit(Map<Integer, ? extends RosterCommand<Integer>> commands) {
+    public <A> List<A> executeAfterCommit(Map<Integer, ? extends RosterCommand<A>> commands) {
         Acknowledge rule = properties().store().acknowledge();
-        return change(commands, rule == Acknowledge.STORED ? Acknowledge.PREFER_STORED : rule);
+        return execute(commands, rule == Acknowledge.STORED ? Acknowledge.PREFER_STORED : rule);
     }
 
-    private int change(Map<Integer, ? extends RosterCommand<Integer>> commands, Acknowledge rule) {
+    private <A> List<A> execute(Map<Integer, ? extends RosterCommand<A>> commands, Acknowledge rule) {
         if (acknowledgments != null) {
-            return changeDurably(commands, rule, acknowledgments);
+            return executeDurably(commands, rule, acknowledgments);
         }
-        return deliver(commands, nanoTime().getAsLong(), gate().admitChange()).values().stream()
-                .mapToInt(Integer::intValue)
-                .sum();
+        return deliver(commands, nanoTime().getAsLong(), gate().admitChange());
     }
 
     /** Executes one command for each roster without a store, in parallel. {@code ticket} is from the gate. */
-    private Map<Integer, Integer> deliver(
-            Map<Integer, ? extends RosterCommand<Integer>> commands, long start, int ticket) {
+    private <A> List<A> deliver(Map<Integer, ? extends RosterCommand<A>> commands, long start, int ticket) {
 
         Map<Integer, CompletionStage<@Nullable Integer>> sent = new HashMap<>();
         commands.forEach((key, command) -> sent.put(key, rosters.submit(key, new MemoryCommand(command))));
-        Map<Integer, Integer> answers = new HashMap<>();
+        List<A> answers = new ArrayList<>();
         commands.forEach((key, command) -> {
             Supplier<CompletionStage<@Nullable Integer>> repeat = () -> {
                 gate().confirmChange(ticket);
                 return rosters.submit(key, new MemoryCommand(command));
             };
-            answers.put(key, await(start, Objects.requireNonNull(sent.get(key)), repeat, () -> true, Objects::nonNull));
+            Integer code = await(start, Objects.requireNonNull(sent.get(key)), repeat, () -> true, Objects::nonNull);
+            answers.add(command.answers().decode(Objects.requireNonNull(code)));
         });
         gate().confirmChange(ticket);
         return answers;
     }
 
     /** Sends all commands at once, and repeats each one until it is acknowledged, or the time is up. */
-    private int changeDurably(
-            Map<Integer, ? extends RosterCommand<Integer>> commands, Acknowledge rule, Acknowledgments saves) {
+    private <A> List<A> executeDurably(
+            Map<Integer, ? extends RosterCommand<A>> commands, Acknowledge rule, Acknowledgments saves) {
         long start = nanoTime().getAsLong();
         Permit permit = awaitPermit(start);
         gate().admitChange();
-        List<CommandDelivery> all = new ArrayList<>();
-        commands.forEach((key, command) -> all.add(new CommandDelivery(this, saves, rule, key, command)));
+        List<CommandDelivery<A>> all = new ArrayList<>();
+        commands.forEach((key, command) -> all.add(new CommandDelivery<>(this, saves, rule, key, command)));
         try {
             all.forEach(delivery -> delivery.sendIfDue(permit));
             await(all, start);
-            return all.stream().mapToInt(CommandDelivery::answer).sum();
+            return all.stream().map(CommandDelivery::answer).toList();
         } catch (CommandDelivery.Failure e) {
             throw new WorkersUnavailableException(e.getMessage() + "; " + effect(all), null);
         } finally {
@@ -189,12 +186,12 @@ public class ReplicatingClient implements RosterClient {
         }
     }
 
-    private void await(List<CommandDelivery> all, long start) throws CommandDelivery.Failure {
-        List<CommandDelivery> open = new ArrayList<>(all);
+    private void await(List<? extends CommandDelivery<?>> all, long start) throws CommandDelivery.Failure {
+        List<CommandDelivery<?>> open = new ArrayList<>(all);
         long progressAt = start;
         while (!open.isEmpty()) {
             open.get(0).awaitBriefly();
-            for (Iterator<CommandDelivery> each = open.iterator(); each.hasNext(); ) {
+            for (Iterator<CommandDelivery<?>> each = open.iterator(); each.hasNext(); ) {
                 if (each.next().isAcknowledged()) {
                     each.remove();
                     progressAt = nanoTime().getAsLong();
@@ -206,7 +203,8 @@ public class ReplicatingClient implements RosterClient {
         }
     }
 
-    private void repeat(List<CommandDelivery> open, long start, long progressAt) throws CommandDelivery.Failure {
+    private void repeat(List<? extends CommandDelivery<?>> open, long start, long progressAt)
+            throws CommandDelivery.Failure {
         Permit permit = gate().permit();
         long now = nanoTime().getAsLong();
         // After the timeout, a further copy might arrive when the command has expired. But saves can still come
@@ -229,7 +227,7 @@ public class ReplicatingClient implements RosterClient {
     }
 
     /** Tells the caller of a failed call what has become of its change. */
-    private static String effect(List<CommandDelivery> all) {
+    private static String effect(List<? extends CommandDelivery<?>> all) {
         if (all.stream().allMatch(CommandDelivery::awaitsSave)) {
             return "this call has already run in memory and may still be saved, so " + Gate.UNKNOWN;
         }
@@ -268,7 +266,7 @@ public class ReplicatingClient implements RosterClient {
     }
 
     private static <R> RosterQuery<R> ifCompared(Permit permit, RosterQuery<R> query) {
-        return permit.since() == 0 ? query : new WorkerCommand.IfCompared<>(permit.since(), query);
+        return permit.since() == 0 ? query : new RosterQuery.IfCompared<>(permit.since(), query);
     }
 
     @Override

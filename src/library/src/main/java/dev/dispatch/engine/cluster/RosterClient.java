@@ -2,6 +2,7 @@ package dev.dispatch.engine.cluster;
 
 import dev.dispatch.engine.cluster.protocol.RosterCommand;
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
+import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.query.Order;
 import dev.dispatch.engine.model.query.Search.Result;
@@ -41,8 +42,13 @@ public interface RosterClient {
     /** Throws if this instance accepts no calls, such as after its stop. */
     default void requireOpen() {}
 
-    /** Executes one command for each roster, and returns the sum of the answers. All other changes call this method. */
-    int change(Map<Integer, ? extends RosterCommand<Integer>> commands);
+    /** Executes one command for each roster, and returns the answers. All changes call this method. */
+    <A> List<A> execute(Map<Integer, ? extends RosterCommand<A>> commands);
+
+    /** Returns the sum of the answers. */
+    default int change(Map<Integer, ? extends RosterCommand<Integer>> commands) {
+        return execute(commands).stream().mapToInt(Integer::intValue).sum();
+    }
 
     /** Rosters that do not exist yet have no answer. */
     <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query);
@@ -83,12 +89,12 @@ public interface RosterClient {
 
     /** Removes the selected workers, and returns how many. A repeated command changes nothing and returns the same. */
     default int terminate(UUID command, Selection selection, long now) {
-        return change(selection, part -> new RosterCommand.Terminate(command, part, now));
+        return change(selection, part -> new WorkerCommand.Terminate(command, part, now));
     }
 
     /** Sends a command to the roster of exactly this name, and returns the answer. */
-    default int change(String name, RosterCommand<Integer> command) {
-        return change(Map.of(key(name), command));
+    default <A> A change(String name, RosterCommand<A> command) {
+        return execute(Map.of(key(name), command)).getFirst();
     }
 
     /** Sends each roster a command for its part of a selection, and returns the sum of the answers. */

@@ -3,7 +3,7 @@ package dev.dispatch.engine.cluster;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleListener;
-import dev.dispatch.engine.cluster.protocol.RosterCommand;
+import dev.dispatch.engine.cluster.protocol.RosterOperation;
 import dev.dispatch.engine.instances.Gate;
 import dev.dispatch.engine.metrics.TaskFailures;
 import dev.dispatch.engine.model.WorkerRoster;
@@ -90,7 +90,7 @@ public class RosterMerges implements Gate.MergeProgress, LifecycleListener, Auto
     private void copy(int key) {
         WorkerRoster copy = rosters.copy(key);
         if (copy != null) {
-            unmerged.add(() -> rosters.submit(key, new RosterCommand.MergeRoster(copy)));
+            unmerged.add(() -> rosters.submit(key, new RosterOperation.MergeRoster(copy)));
         }
     }
 

@@ -11,9 +11,10 @@ import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.map.IMap;
 import com.hazelcast.partition.Partition;
 import com.hazelcast.partition.PartitionService;
+import dev.dispatch.engine.cluster.protocol.ExchangeOperation;
+import dev.dispatch.engine.cluster.protocol.ExchangeTurns;
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
-import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.instances.Gate;
 import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.member.MemberConfig;
@@ -195,8 +196,7 @@ public class Rosters {
      * have done the same.
      */
     public CompletionStage<Exchange.Answer> exchange(int key, Exchange exchange, Exchange.Watcher watcher) {
-        WorkerCommand.ExchangeOperation command =
-                new WorkerCommand.ExchangeOperation(new WorkerCommand.ExchangeTurns(exchange, !areStored()), watcher);
+        ExchangeOperation command = new ExchangeOperation(new ExchangeTurns(exchange, !areStored()), watcher);
         return submit(key, command).thenApplyAsync(command::answer, Runnable::run);
     }
 

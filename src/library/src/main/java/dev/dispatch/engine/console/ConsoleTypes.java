@@ -2,6 +2,7 @@ package dev.dispatch.engine.console;
 
 import static dev.dispatch.engine.member.RecordCodec.recordType;
 
+import dev.dispatch.engine.cluster.protocol.MailCommand;
 import dev.dispatch.engine.member.CompactType;
 import dev.dispatch.engine.model.query.MessageSelection;
 import java.util.List;

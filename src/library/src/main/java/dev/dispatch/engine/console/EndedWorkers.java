@@ -1,7 +1,7 @@
 package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.call.KindClient;
-import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.model.query.Paging;
 import dev.dispatch.engine.model.query.Paging.Page;
 import dev.dispatch.engine.model.query.Search.Result;
@@ -33,7 +33,7 @@ record EndedWorkers(KindClient<?> client) {
     private Page inRosters(Selection selection, long since, Paging paging) {
         Set<String> names = new HashSet<>(); // as in a store, only the latest worker of each
         List<WorkerSnapshot> all =
-                client.query(client.keys(), new WorkerCommand.FindRecentlyEnded(selection)).values().stream()
+                client.query(client.keys(), new RosterQuery.FindRecentlyEnded(selection)).values().stream()
                         .flatMap(Result::workers)
                         .filter(ended -> ended.endedAt() >= since)
                         .sorted(LATEST_FIRST)

@@ -2,7 +2,7 @@ package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.cluster.RosterClient;
-import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.model.history.Activity;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.history.RosterOverview;
@@ -138,6 +138,6 @@ record KindsController(KindLookup kinds) {
 
     private static Map<Integer, RosterOverview> survey(KindClient<?> client, long now) {
         RosterClient rosters = client.rosters();
-        return rosters.query(rosters.keys(), new WorkerCommand.FindOverview(now));
+        return rosters.query(rosters.keys(), new RosterQuery.FindOverview(now));
     }
 }

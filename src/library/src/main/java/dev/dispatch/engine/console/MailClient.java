@@ -2,6 +2,7 @@ package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.cluster.RosterClient;
+import dev.dispatch.engine.cluster.protocol.MailCommand;
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.console.MailQueries.Head;
 import dev.dispatch.engine.console.MailQueries.Latest;

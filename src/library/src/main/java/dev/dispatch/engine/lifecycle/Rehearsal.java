@@ -2,9 +2,10 @@ package dev.dispatch.engine.lifecycle;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.cluster.protocol.ExchangeOperation;
+import dev.dispatch.engine.cluster.protocol.ExchangeTurns;
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
-import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.member.CompactType;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
@@ -97,7 +98,7 @@ public final class Rehearsal {
         PendingRow row =
                 new PendingRow(new RosterId(NAME, 0), receipt, "ENLIST", worker, null, now, false, false, false);
         ApplyOutbox.Change change = new ApplyOutbox.Change(row, null, ApplyOutbox.Verdict.READY, null, KeyCheck.NONE);
-        Mark stored = submit(new WorkerCommand.IfCompared<>(EPOCH, new WorkerCommand.FindStoredMark()));
+        Mark stored = submit(new RosterQuery.IfCompared<>(EPOCH, new RosterQuery.FindStoredMark()));
         submit(new ApplyOutbox(stored, List.of(change), 1, now, now));
     }
 
@@ -107,8 +108,7 @@ public final class Rehearsal {
         Exchange exchange =
                 new Exchange(here, process, "", oneTurn, nextToken, TurnResults.of(results), new long[0], EPOCH);
         nextToken += oneTurn.limit() + 1;
-        var operation =
-                new WorkerCommand.ExchangeOperation(copy(new WorkerCommand.ExchangeTurns(exchange, false)), null);
+        var operation = new ExchangeOperation(copy(new ExchangeTurns(exchange, false)), null);
         return operation.answer(operation.process(entry));
     }
 

@@ -8,7 +8,7 @@ import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.Objects;
-import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,12 +45,12 @@ final class ChangeTracker {
     }
 
     /** Runs a command whose caller waits for the store. */
-    int runAwaited(IntSupplier command) {
+    <A> A runAwaited(Supplier<A> command) {
         isCallerWaiting = true;
         try {
             // Even a command without a change needs a save, which proves that no stale replica has answered
             log().requireSave();
-            return command.getAsInt();
+            return command.get();
         } finally {
             isCallerWaiting = false;
         }

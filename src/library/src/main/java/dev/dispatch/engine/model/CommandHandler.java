@@ -3,6 +3,7 @@ package dev.dispatch.engine.model;
 import dev.dispatch.engine.model.WorkerLifecycle.Event;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.query.Selection;
+import dev.dispatch.engine.model.roster.AnswerCodec;
 import dev.dispatch.engine.model.roster.NameIndex;
 import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.NewWorker;
@@ -16,7 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +41,9 @@ public final class CommandHandler {
         /** The worker is running. */
         BUSY,
         /** The state is replaced. This constant comes last, because a merge keeps the highest answer to a command. */
-        MADE
+        MADE;
+
+        public static final AnswerCodec<UpdateResult> CODEC = AnswerCodec.of(values());
     }
 
     /** A command that controls when a worker takes turns. An operation of the outbox has the same name. */
@@ -91,7 +94,7 @@ public final class CommandHandler {
      * Runs a command whose caller waits until the store has the change. A turn that would start from the new state
      * waits for that save too, unless the store is away. So it does not act on a change that a crash could still undo.
      */
-    public int runAwaited(IntSupplier command) {
+    public <A> A runAwaited(Supplier<A> command) {
         try {
             return changes.runAwaited(command);
         } finally {
@@ -154,7 +157,7 @@ public final class CommandHandler {
     private @Nullable UpdateResult checkUpdate(UUID command, String name, long enlistedAt, long revision, long now) {
         Integer earlierAnswer = population.processed.answerTo(command);
         if (earlierAnswer != null) {
-            return UpdateResult.values()[earlierAnswer];
+            return UpdateResult.CODEC.decode(earlierAnswer);
         }
         int slot = workers.find(name);
         if (slot == NameIndex.ABSENT || workers.enlistedAt[slot] != enlistedAt) {
@@ -322,7 +325,7 @@ public final class CommandHandler {
     }
 
     private UpdateResult remember(UUID command, UpdateResult answer) {
-        population.processed.record(command, answer.ordinal());
+        population.processed.record(command, UpdateResult.CODEC.encode(answer));
         return answer;
     }
 

@@ -12,6 +12,7 @@ import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.mailbox.UsedKeys;
 import dev.dispatch.engine.model.memory.UnsavedMail;
 import dev.dispatch.engine.model.query.NameFilter;
+import dev.dispatch.engine.model.roster.AnswerCodec;
 import dev.dispatch.engine.model.roster.NameIndex;
 import dev.dispatch.engine.model.storeless.FollowUps;
 import dev.dispatch.engine.model.value.Deadline;
@@ -60,7 +61,9 @@ public final class RosterMail {
     public enum SendResult {
         NO_WORKER,
         FULL,
-        ACCEPTED
+        ACCEPTED;
+
+        public static final AnswerCodec<SendResult> CODEC = AnswerCodec.of(values());
     }
 
     /** The reason of a dead letter whose worker was terminated. */

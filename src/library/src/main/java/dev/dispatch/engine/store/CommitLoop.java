@@ -7,7 +7,7 @@ import dev.dispatch.engine.cluster.ServedRosters;
 import dev.dispatch.engine.cluster.heap.HeapBudget;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
-import dev.dispatch.engine.cluster.protocol.RosterCommand;
+import dev.dispatch.engine.cluster.protocol.RosterOperation;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.instances.Permit;
@@ -657,29 +657,29 @@ public final class CommitLoop implements Committer {
         if (isComparisonDue) {
             nextComparison.restart(COMPARISON_MILLIS);
         }
-        Map<RosterId, Integer> answers = compare(summaries, epoch);
-        boolean wentBack = answers.containsValue(Comparison.WENT_BACK.ordinal());
+        Map<RosterId, Comparison> answers = compare(summaries, epoch);
+        boolean wentBack = answers.containsValue(Comparison.WENT_BACK);
         if (wentBack) {
             log.warn("{} has gone back in time; replacing its workers by those in memory", table.database().place);
         }
         Map<RosterId, Summary> stale = new TreeMap<>();
         answers.forEach((id, answer) -> {
-            if (answer == Comparison.DIVERGED.ordinal()) {
+            if (answer == Comparison.DIVERGED) {
                 stale.put(id, Objects.requireNonNull(summaries.get(id)));
             }
         });
         unload(stale);
-        if (answers.values().stream().anyMatch(answer -> answer != Comparison.PASSED.ordinal())) {
+        if (answers.values().stream().anyMatch(answer -> answer != Comparison.PASSED)) {
             nextReview.shortenTo(0);
         }
         return wentBack;
     }
 
     /**
-     * Reads the marks in the store, and lets each roster look for its stored mark in its own history. Returns the
-     * ordinal of each {@link Comparison}. A roster is not asked if it would learn nothing new.
+     * Reads the marks in the store, and lets each roster look for its stored mark in its own history. A roster is not
+     * asked if it would learn nothing new.
      */
-    private Map<RosterId, Integer> compare(Map<RosterId, Summary> summaries, long epoch) {
+    private Map<RosterId, Comparison> compare(Map<RosterId, Summary> summaries, long epoch) {
         Map<RosterId, Mark> marks = table.marks(summaries.keySet());
         Map<RosterId, SaveCommand.Compare> commands = new TreeMap<>();
         summaries.forEach((id, summary) -> {
@@ -689,8 +689,9 @@ public final class CommitLoop implements Committer {
             }
         });
         owned.forgetMarks(commands.keySet());
-        Map<RosterId, Integer> answers =
-                requests.submit(commands.keySet(), id -> Objects.requireNonNull(commands.get(id)));
+        Map<RosterId, Comparison> answers = new TreeMap<>();
+        requests.submit(commands.keySet(), id -> Objects.requireNonNull(commands.get(id)))
+                .forEach((id, answer) -> answers.put(id, answer.result()));
         if (answers.size() < commands.size()) {
             nextComparison.shortenTo(0);
         }
@@ -730,7 +731,7 @@ public final class CommitLoop implements Committer {
                 .filter(id -> rosters.of(id.kind()).isServed())
                 .toList();
         Map<RosterId, Boolean> installed =
-                requests.submit(served, id -> new RosterCommand.LoadRoster(Objects.requireNonNull(filled.get(id))));
+                requests.submit(served, id -> new RosterOperation.LoadRoster(Objects.requireNonNull(filled.get(id))));
         saveWithWaiting(installed.keySet(), permit);
         rosters.announceLoad(installed.keySet()); // at once, because the next pages of the load can take long
     }

@@ -3,8 +3,8 @@ package dev.dispatch.engine.store;
 import dev.dispatch.engine.cluster.RosterRequests;
 import dev.dispatch.engine.cluster.RosterRequests.Answers;
 import dev.dispatch.engine.cluster.ServedRosters;
+import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
-import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.model.SaveLog.Summary;
 import dev.dispatch.engine.model.roster.RosterId;
@@ -193,7 +193,7 @@ final class OwnedRosters {
                 wanted.stream().filter(id -> !marks.containsKey(id)).sorted().toList();
         // A request for summaries could get a late answer to the same request of the review
         marks.putAll(requests.submit(
-                unknown, id -> new WorkerCommand.IfCompared<>(permit.since(), new WorkerCommand.FindStoredMark())));
+                unknown, id -> new RosterQuery.IfCompared<>(permit.since(), new RosterQuery.FindStoredMark())));
         unknown.forEach(this::clearCache); // a late answer may be outdated, so the next review must confirm it
         Map<RosterId, Mark> found = new HashMap<>();
         wanted.forEach(id -> found.computeIfAbsent(id, marks::get));

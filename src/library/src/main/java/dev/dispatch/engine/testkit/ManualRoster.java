@@ -246,13 +246,11 @@ public final class ManualRoster<S> implements KindConnection<S> {
     }
 
     @Override
-    public int change(Map<Integer, ? extends RosterCommand<Integer>> commands) {
+    public <A> List<A> execute(Map<Integer, ? extends RosterCommand<A>> commands) {
         if (!roster.isServedBy(PROCESS)) {
             exchange(0, List.of()); // a roster collects events only for a watcher
         }
-        return commands.values().stream()
-                .mapToInt(command -> command.run(roster))
-                .sum();
+        return commands.values().stream().<A>map(command -> command.run(roster)).toList();
     }
 
     @Override

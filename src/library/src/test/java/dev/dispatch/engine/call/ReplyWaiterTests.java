@@ -76,7 +76,7 @@ class ReplyWaiterTests {
     @Test
     void replyThatAFailoverHasUndoneGivesWayToTheNextOne() {
         pollFinds(failure, false);
-        when(rosters.change(any(String.class), any())).thenReturn(0, 1);
+        when(rosters.change(any(String.class), any())).thenReturn(false, true);
         assertThat(call(Acknowledgment.of(success, false))).isSameAs(failure);
     }
 

@@ -15,7 +15,7 @@ import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.cluster.protocol.RosterCommand;
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
-import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.cluster.protocol.UpdateCommand;
 import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.WorkerRoster;
@@ -192,11 +192,13 @@ class ReplicatingClientTests {
         WorkerSnapshot read = Objects.requireNonNull(backup.find("Ada"));
         var _ = update(read).run(cluster.roster()); // the backup misses this change
 
-        int answer = hasStore
+        CommandHandler.UpdateResult answer = hasStore
                 ? call("stored", update(read))
-                : client("memory", null).change(Map.of(FakeCluster.ROSTER.key(), update(read)));
+                : client("memory", null)
+                        .execute(Map.of(FakeCluster.ROSTER.key(), update(read)))
+                        .getFirst();
 
-        assertThat(answer).isEqualTo(CommandHandler.UpdateResult.OUTDATED.ordinal());
+        assertThat(answer).isEqualTo(CommandHandler.UpdateResult.OUTDATED);
         @SuppressWarnings("unchecked") // all operations are on rosters
         var sent = (EntryProcessor<Integer, WorkerRoster, ?>) cluster.received.get(cluster.received.size() - 1);
         Objects.requireNonNull(sent.getBackupProcessor()).process(Map.entry(0, backup));
@@ -204,8 +206,8 @@ class ReplicatingClientTests {
         assertThat(backup.find("Ada")).isEqualTo(read);
     }
 
-    private static RosterCommand<Integer> update(WorkerSnapshot read) {
-        return new WorkerCommand.UpdateWorker(
+    private static UpdateCommand update(WorkerSnapshot read) {
+        return new UpdateCommand.UpdateWorker(
                 UUID.randomUUID(),
                 read.name(),
                 read.enlistedAt(),
@@ -245,8 +247,10 @@ class ReplicatingClientTests {
         return client("memory", null).queryOnce(FakeCluster.ROSTER.key(), new RosterQuery.FindWorkers(List.of("Ada")));
     }
 
-    private int call(String acknowledge, RosterCommand<Integer> command) {
-        return client(acknowledge, cluster.acknowledgments).change(Map.of(FakeCluster.ROSTER.key(), command));
+    private <A> A call(String acknowledge, RosterCommand<A> command) {
+        return client(acknowledge, cluster.acknowledgments)
+                .execute(Map.of(FakeCluster.ROSTER.key(), command))
+                .getFirst();
     }
 
     private ReplicatingClient client(String acknowledge, @Nullable Acknowledgments saves) {

@@ -52,9 +52,10 @@ class RosterClientTests {
         }
 
         @Override
-        public int change(Map<Integer, ? extends RosterCommand<Integer>> commands) {
-            commands.forEach((key, command) -> command.run(rosters.get(key)));
-            return commands.size();
+        public <A> List<A> execute(Map<Integer, ? extends RosterCommand<A>> commands) {
+            return commands.entrySet().stream()
+                    .<A>map(each -> each.getValue().run(rosters.get(each.getKey())))
+                    .toList();
         }
 
         @Override

@@ -60,10 +60,10 @@ class WorkerFinderTests {
         }
 
         @Override
-        public int change(Map<Integer, ? extends RosterCommand<Integer>> commands) {
+        public <A> List<A> execute(Map<Integer, ? extends RosterCommand<A>> commands) {
             return commands.entrySet().stream()
-                    .mapToInt(each -> each.getValue().run(rosters.get(each.getKey())))
-                    .sum();
+                    .<A>map(each -> each.getValue().run(rosters.get(each.getKey())))
+                    .toList();
         }
 
         @Override

@@ -79,11 +79,11 @@ class MailClientTests {
         }
 
         @Override
-        public int change(Map<Integer, ? extends RosterCommand<Integer>> commands) {
-            RosterCommand<Integer> command = Objects.requireNonNull(commands.get(0));
+        public <A> List<A> execute(Map<Integer, ? extends RosterCommand<A>> commands) {
+            RosterCommand<A> command = Objects.requireNonNull(commands.get(0));
             command.run(roster);
             betweenCopies.run();
-            return command.run(roster);
+            return List.of(command.run(roster));
         }
 
         @Override

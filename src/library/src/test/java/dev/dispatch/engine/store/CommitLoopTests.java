@@ -16,7 +16,6 @@ import static org.mockito.Mockito.when;
 import dev.dispatch.engine.cluster.FakeCluster;
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
-import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.model.roster.RosterId;
@@ -121,7 +120,7 @@ class CommitLoopTests {
         loop.requestReview();
         loop.step(false); // drops the mark
         cluster.deliverAnswers();
-        cluster.delayAnswersTo(WorkerCommand.IfCompared.class);
+        cluster.delayAnswersTo(RosterQuery.IfCompared.class);
         assertThat(marksForWakeUpCall()).isEmpty();
         cluster.deliverAnswers();
         enlist("Ada");

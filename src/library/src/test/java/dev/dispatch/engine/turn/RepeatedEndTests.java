@@ -51,9 +51,10 @@ class RepeatedEndTests {
                 false,
                 false);
         var change = new ApplyOutbox.Change(row, null, ApplyOutbox.Verdict.READY, null, KeyCheck.NONE);
-        long[] results = new ApplyOutbox(loop.roster.saveLog().storedMark(), List.of(change), 10, loop.now, loop.now)
+        ApplyOutbox.Results results = new ApplyOutbox(
+                        loop.roster.saveLog().storedMark(), List.of(change), 10, loop.now, loop.now)
                 .run(loop.roster);
-        return ApplyOutbox.Result.values()[(int) results[0]];
+        return results.get(0);
     }
 
     @Test

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.partition.PartitionService;
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.cluster.protocol.WorkerCommand.ExchangeTurns;
+import dev.dispatch.engine.cluster.protocol.ExchangeTurns;
 import dev.dispatch.engine.member.transport.TransportTap;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.ItemApplication;

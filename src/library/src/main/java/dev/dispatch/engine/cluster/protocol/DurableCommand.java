@@ -39,7 +39,7 @@ public final class DurableCommand
      */
     public record Request(
             String kind,
-            RosterCommand<Integer> command,
+            RosterCommand<?> command,
             Acknowledge acknowledge,
             long load,
             long deadline,
@@ -69,7 +69,7 @@ public final class DurableCommand
     /**
      * What the owner answers.
      *
-     * @param answer of the command, if it has run
+     * @param answer of the command, if it has run; see {@link RosterCommand#answers}
      * @param load of the roster, if that is not the expected one
      * @param reason of a refusal; else empty
      */
@@ -78,7 +78,7 @@ public final class DurableCommand
     private final transient Request request;
     private transient volatile @Nullable Committer committer;
     private transient volatile @Nullable OwnerClocks clocks;
-    private transient volatile @Nullable RosterCommand<Integer> backupCommand;
+    private transient volatile @Nullable RosterCommand<?> backupCommand;
     private transient volatile boolean awaitsSave;
     private transient volatile boolean isDeferred;
 
@@ -133,7 +133,7 @@ public final class DurableCommand
         if (roster.saveLog().loadId() != request.load()) {
             return new Reply(Status.OTHER_LOAD, 0, roster.saveLog().loadId(), "");
         }
-        WorkerCommand.Timed command = Objects.requireNonNull(clocks).stamp(request.command());
+        RosterCommand.Timed<?> command = Objects.requireNonNull(clocks).stamp(request.command());
         if (command.clusterTime() > request.deadline()) {
             return new Reply(Status.REFUSED, 0, 0, "The call has arrived too late");
         }
@@ -150,8 +150,8 @@ public final class DurableCommand
         if (!request.command().awaitsStore()) {
             return ran(Status.REPLICATED, execute(command, roster));
         }
-        int answer = execute(new WorkerCommand.Awaited(command), roster);
-        if (request.command().isConflict(answer)) {
+        int answer = execute(new RosterCommand.Awaited<>(command), roster);
+        if (isConflict(request.command(), answer)) {
             return ran(Status.REPLICATED, answer);
         }
         roster.saveLog().addWaitingCaller(request.caller(), request.ticket(), request.command()::affectedNames);
@@ -183,10 +183,14 @@ public final class DurableCommand
         return instances.self().state() == Instance.State.LEAVING && instances.isCallerOnly(request.caller());
     }
 
-    private int execute(RosterCommand<Integer> command, WorkerRoster roster) {
-        Integer answer = command.run(roster);
+    private <A> int execute(RosterCommand<A> command, WorkerRoster roster) {
+        A answer = command.run(roster);
         backupCommand = command.forBackups(answer);
-        return answer;
+        return command.answers().encode(answer);
+    }
+
+    private static <A> boolean isConflict(RosterCommand<A> command, int answer) {
+        return command.isConflict(command.answers().decode(answer));
     }
 
     private static Reply ran(Status status, int answer) {

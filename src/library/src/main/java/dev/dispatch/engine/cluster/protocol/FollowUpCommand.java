@@ -1,6 +1,6 @@
 package dev.dispatch.engine.cluster.protocol;
 
-import dev.dispatch.engine.cluster.protocol.WorkerCommand.UpdateWorker;
+import dev.dispatch.engine.cluster.protocol.UpdateCommand.UpdateWorker;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.RosterMail;
 import dev.dispatch.engine.model.WorkerRoster;
@@ -8,6 +8,7 @@ import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.query.Selection;
+import dev.dispatch.engine.model.roster.AnswerCodec;
 import dev.dispatch.engine.model.storeless.FollowUps;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.NewWorkers;
@@ -22,7 +23,11 @@ import org.jspecify.annotations.Nullable;
  * The commands and the query that carry {@linkplain FollowUp follow-ups} to their targets without a store, in the order
  * of their use.
  */
-public interface FollowUpCommand extends RosterCommand<Integer> {
+public sealed interface FollowUpCommand extends RosterCommand<Integer> {
+    @Override
+    default AnswerCodec<Integer> answers() {
+        return AnswerCodec.COUNT;
+    }
 
     /**
      * The next follow-ups for one target. Only the first can be a put, because a put must read its worker first. Only
@@ -172,9 +177,9 @@ public interface FollowUpCommand extends RosterCommand<Integer> {
 
         /** A backup that has missed a change must still apply just what the owner has applied. */
         @Override
-        public RosterCommand<Integer> forBackups(Integer done) {
+        public RosterCommand<?> forBackups(Integer done) {
             return done == 0 && replacement != null
-                    ? replacement.forBackups(CommandHandler.UpdateResult.OUTDATED.ordinal())
+                    ? replacement.forBackups(CommandHandler.UpdateResult.OUTDATED)
                     : new Apply(List.copyOf(followUps.subList(0, done)), replacement, Integer.MAX_VALUE, now);
         }
     }

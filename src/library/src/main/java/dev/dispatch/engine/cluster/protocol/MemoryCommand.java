@@ -9,21 +9,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One copy of a caller's command for a roster without a store. As in a {@link DurableCommand}, the owner decides what
- * the backups run.
+ * the backups run, and answers in the code of {@link RosterCommand#answers}.
  */
 public final class MemoryCommand
         implements EntryProcessor<Integer, WorkerRoster, @Nullable Integer>, HazelcastInstanceAware {
     private static final long serialVersionUID = 1;
 
-    private final transient RosterCommand<Integer> command;
+    private final transient RosterCommand<?> command;
     private transient volatile @Nullable OwnerClocks clocks;
-    private transient volatile @Nullable RosterCommand<Integer> backupCommand;
+    private transient volatile @Nullable RosterCommand<?> backupCommand;
 
-    public MemoryCommand(RosterCommand<Integer> command) {
+    public MemoryCommand(RosterCommand<?> command) {
         this.command = command;
     }
 
-    public RosterCommand<Integer> command() {
+    public RosterCommand<?> command() {
         return command;
     }
 
@@ -35,17 +35,20 @@ public final class MemoryCommand
     @Override
     public @Nullable Integer process(Map.Entry<Integer, @Nullable WorkerRoster> entry) {
         OwnerClocks owner = clocks;
-        if (owner == null) {
-            return null;
-        }
-        RosterCommand<Integer> timed = owner.stamp(command);
-        Integer answer = timed.process(entry);
-        backupCommand = answer == null ? null : timed.forBackups(answer);
-        return answer;
+        WorkerRoster roster = entry.getValue();
+        backupCommand = null;
+        return owner == null || roster == null ? null : execute(owner.stamp(command), roster);
+    }
+
+    private <A> int execute(RosterCommand<A> timed, WorkerRoster roster) {
+        A answer = timed.run(roster);
+        backupCommand = timed.forBackups(answer);
+        return timed.answers().encode(answer);
     }
 
     @Override
+    @SuppressWarnings("unchecked") // nobody reads the answer of a backup
     public @Nullable EntryProcessor<Integer, WorkerRoster, @Nullable Integer> getBackupProcessor() {
-        return backupCommand;
+        return (EntryProcessor<Integer, WorkerRoster, @Nullable Integer>) (Object) backupCommand;
     }
 }

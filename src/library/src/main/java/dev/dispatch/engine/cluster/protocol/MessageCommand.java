@@ -6,6 +6,7 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.model.roster.AnswerCodec;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.List;
@@ -14,78 +15,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The commands and queries of senders of messages. */
-public interface MessageCommand extends RosterCommand<Integer> {
-
-    /**
-     * Answers the ordinal of the result of {@link RosterMail#send}. A refusal is remembered too, so a late copy cannot
-     * overturn it.
-     */
-    record Send(UUID command, Message message, @Nullable NewWorker initial, KeyCheck key, int limit, long now)
-            implements MessageCommand {
-        @Override
-        public Send at(long ownerTime) {
-            return new Send(command, message, initial, key, limit, ownerTime);
-        }
-
-        @Override
-        public Integer run(WorkerRoster roster) {
-            return roster.processedCommands()
-                    .once(
-                            command,
-                            () -> roster.mail()
-                                    .send(message, initial, key, limit, now)
-                                    .ordinal());
-        }
-
-        @Override
-        public Predicate<String> affectedNames() {
-            return message.name()::equals;
-        }
-
-        @Override
-        public boolean awaitsStore() {
-            return message.caller() == null;
-        }
-
-        @Override
-        public boolean isConflict(Integer answer) {
-            return answer != RosterMail.SendResult.ACCEPTED.ordinal();
-        }
-
-        @Override
-        public RosterCommand<Integer> forBackups(Integer answer) {
-            return isConflict(answer)
-                    ? new Refuse(command, answer, now)
-                    : new Accept(command, message, initial, key, now);
-        }
-    }
-
-    /**
-     * Replays a {@link Send} that the owner has accepted. A backup that has missed a change might see a full mailbox or
-     * no worker, and drop the message.
-     */
-    record Accept(UUID command, Message message, @Nullable NewWorker initial, KeyCheck key, long now)
-            implements MessageCommand {
-
-        @Override
-        public Integer run(WorkerRoster roster) {
-            return roster.processedCommands().once(command, () -> {
-                roster.mail().forward(message, initial, key, Integer.MAX_VALUE, now);
-                return RosterMail.SendResult.ACCEPTED.ordinal();
-            });
-        }
-    }
-
-    /**
-     * Replays a {@link Send} that the owner has refused. A backup that has missed a change might accept the message.
-     */
-    record Refuse(UUID command, int answer, long now) implements MessageCommand {
-
-        @Override
-        public Integer run(WorkerRoster roster) {
-            return roster.processedCommands().once(command, () -> answer);
-        }
+/** The further steps of a message on its way. Each answers whether it has taken effect. */
+public sealed interface MessageCommand extends RosterCommand<Boolean> {
+    @Override
+    default AnswerCodec<Boolean> answers() {
+        return AnswerCodec.FLAG;
     }
 
     /**
@@ -99,11 +33,12 @@ public interface MessageCommand extends RosterCommand<Integer> {
         }
 
         @Override
-        public Integer run(WorkerRoster roster) {
+        public Boolean run(WorkerRoster roster) {
             return roster.processedCommands()
                     .once(
                             message.id(),
-                            () -> roster.mail().forward(message, initial, key, Integer.MAX_VALUE, now) ? 1 : 0);
+                            answers(),
+                            () -> roster.mail().forward(message, initial, key, Integer.MAX_VALUE, now));
         }
 
         @Override
@@ -120,11 +55,11 @@ public interface MessageCommand extends RosterCommand<Integer> {
         }
 
         @Override
-        public Integer run(WorkerRoster roster) {
+        public Boolean run(WorkerRoster roster) {
             for (int i = 0; i < messages.size(); i++) {
                 roster.mail().settle(messages.get(i), keys.get(i), now);
             }
-            return messages.size();
+            return true;
         }
     }
 
@@ -138,18 +73,19 @@ public interface MessageCommand extends RosterCommand<Integer> {
         }
 
         @Override
-        public Integer run(WorkerRoster roster) {
+        public Boolean run(WorkerRoster roster) {
             roster.mail().passOn(checked, key, successor, now);
-            return 1;
+            return true;
         }
     }
 
-    /** Answers 1 if {@link RosterMail#claim} confirms the reply, else 0. */
+    /** See {@link RosterMail#claim}. */
     record ClaimReply(UUID command, String name, UUID message, long token, long now) implements MessageCommand {
 
         @Override
-        public Integer run(WorkerRoster roster) {
-            return roster.processedCommands().once(command, () -> roster.mail().claim(message, token) ? 1 : 0);
+        public Boolean run(WorkerRoster roster) {
+            return roster.processedCommands()
+                    .once(command, answers(), () -> roster.mail().claim(message, token));
         }
 
         @Override

@@ -23,8 +23,8 @@ public record OwnerClocks(InstantSource wall, InstantSource cluster) {
     }
 
     /** Gives a command the present times, so that the backups replay it alike. */
-    WorkerCommand.Timed stamp(RosterCommand<Integer> command) {
+    <A> RosterCommand.Timed<A> stamp(RosterCommand<A> command) {
         long now = wall.millis();
-        return new WorkerCommand.Timed(command.at(now), now, cluster.millis());
+        return new RosterCommand.Timed<>(command.at(now), now, cluster.millis());
     }
 }

@@ -1,38 +1,25 @@
 package dev.dispatch.engine.cluster.protocol;
 
-import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.query.Selection;
-import java.util.Map.Entry;
-import java.util.UUID;
+import dev.dispatch.engine.model.roster.AnswerCodec;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A change of a roster, executed by its owner and replayed by its backups. If the roster is not loaded, it does
- * nothing, and answers null. Several partition threads may share one instance, and it may arrive before the application
- * context is ready, so it has no mutable state and looks up no beans.
+ * A change that a caller sends to a roster. It travels in a {@link DurableCommand} or a {@link MemoryCommand}. The
+ * families of commands differ in their topics, and in the types of their answers.
  *
- * <p>These rules hold for all code that touches a roster:
- *
- * <ul>
- *   <li>A roster belongs to its partition thread. Access it only by a command or a {@link RosterQuery}: no {@code get},
- *       predicate, index or entry listener.
- *   <li>A command gives the same result on every replica. It uses no clock, locale, hash order or random source but its
- *       arguments.
- *   <li>Change a worker only by an event of {@code WorkerLifecycle}.
- *   <li>Each change of a stored roster must move its mark, or a stale copy would look current.
- *   <li>Check first, then change: after an exception, no backup is sent.
- *   <li>{@code Rosters.submit} with one key waits for the backups, unless a {@code BackupPolicy} skips that wait. With
- *       a set of keys, it never waits.
- *   <li>An answer shares nothing mutable with its roster, because a caller in the same process gets no copy.
- *   <li>Loops and Hazelcast's callbacks never wait for another member.
- *   <li>Components of records are wire format. Merge policies travel by class name, and so do the exceptions that
- *       {@code MemberConfig} allows.
- * </ul>
+ * @param <R> the answer
  */
-public interface RosterCommand<R> extends EntryProcessor<Integer, WorkerRoster, @Nullable R> {
-    R run(WorkerRoster roster);
+public sealed interface RosterCommand<R> extends RosterOperation<R>
+        permits WorkerCommand,
+                UpdateCommand,
+                SendCommand,
+                MessageCommand,
+                MailCommand,
+                FollowUpCommand,
+                RosterCommand.Timed,
+                RosterCommand.Awaited {
+    AnswerCodec<R> answers();
 
     /** The names that a call with this command is about. The call fails if the store rejects one of these workers. */
     default Predicate<String> affectedNames() {
@@ -55,7 +42,7 @@ public interface RosterCommand<R> extends EntryProcessor<Integer, WorkerRoster, 
     }
 
     /** What the backups run after the owner has given this answer. */
-    default RosterCommand<R> forBackups(R answer) {
+    default RosterCommand<?> forBackups(R answer) {
         return this;
     }
 
@@ -67,58 +54,40 @@ public interface RosterCommand<R> extends EntryProcessor<Integer, WorkerRoster, 
         return this;
     }
 
-    @Override
-    default @Nullable R process(Entry<Integer, @Nullable WorkerRoster> entry) {
-        WorkerRoster roster = entry.getValue();
-        // changed in place: the map holds the object itself, so setting it again is not needed
-        return roster == null || !roster.isLoaded() ? null : run(roster);
-    }
-
-    /** Terminates the selected workers of a roster, and answers how many there were. */
-    record Terminate(UUID command, Selection selection, long now) implements RosterCommand<Integer> {
+    /** A command with the times at which its owner has run it; see {@link WorkerRoster#setTime}. */
+    record Timed<R>(RosterCommand<R> command, long wallTime, long clusterTime) implements RosterCommand<R> {
         @Override
-        public Terminate at(long ownerTime) {
-            return new Terminate(command, selection, ownerTime);
+        public AnswerCodec<R> answers() {
+            return command.answers();
         }
 
         @Override
-        public Integer run(WorkerRoster roster) {
-            return roster.terminate(command, selection, now);
+        public R run(WorkerRoster roster) {
+            roster.setTime(wallTime, clusterTime);
+            return command.run(roster);
         }
 
         @Override
-        public Predicate<String> affectedNames() {
-            return selection.names().matcher();
+        public RosterCommand<?> forBackups(R answer) {
+            return new Timed<>(command.forBackups(answer), wallTime, clusterTime);
         }
     }
 
-    /**
-     * Creates a roster from the store, unless it exists; answers whether it did. The sender must not use the roster
-     * afterwards.
-     */
-    record LoadRoster(WorkerRoster loaded) implements EntryProcessor<Integer, WorkerRoster, Boolean> {
+    /** A command whose caller waits for the store, so that the turns of its workers wait for that save too. */
+    record Awaited<R>(RosterCommand<R> command) implements RosterCommand<R> {
         @Override
-        public Boolean process(Entry<Integer, @Nullable WorkerRoster> entry) {
-            if (entry.getValue() != null) {
-                return false;
-            }
-            entry.setValue(loaded);
-            return true;
+        public AnswerCodec<R> answers() {
+            return command.answers();
         }
-    }
 
-    /**
-     * Merges a roster of the other half of a split into the present one. Repeating it changes nothing, and always
-     * answers true.
-     *
-     * @param other not changed, and not kept
-     */
-    record MergeRoster(WorkerRoster other) implements EntryProcessor<Integer, WorkerRoster, Boolean> {
         @Override
-        public Boolean process(Entry<Integer, @Nullable WorkerRoster> entry) {
-            WorkerRoster present = entry.getValue();
-            entry.setValue(WorkerRoster.merge(present == null ? other : present, other));
-            return true;
+        public R run(WorkerRoster roster) {
+            return roster.commands().runAwaited(() -> command.run(roster));
+        }
+
+        @Override
+        public RosterCommand<?> forBackups(R answer) {
+            return new Awaited<>(command.forBackups(answer));
         }
     }
 }

@@ -2,16 +2,21 @@ package dev.dispatch.engine.cluster.protocol;
 
 import com.hazelcast.core.ReadOnly;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.history.RosterOverview;
 import dev.dispatch.engine.model.query.Search;
 import dev.dispatch.engine.model.query.Search.Result;
 import dev.dispatch.engine.model.query.Selection;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.model.value.WorkerLookupResult;
 import java.util.List;
+import java.util.Map.Entry;
 import java.util.Objects;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
-/** A command that changes nothing, so that only the owner of a roster executes it. */
-public interface RosterQuery<R> extends RosterCommand<R>, ReadOnly {
+/** An operation that changes nothing, so that only the owner of a roster executes it. */
+public interface RosterQuery<R> extends RosterOperation<R>, ReadOnly {
     record FindHits(Search search) implements RosterQuery<Result> {
         @Override
         public Result run(WorkerRoster roster) {
@@ -72,4 +77,57 @@ public interface RosterQuery<R> extends RosterCommand<R>, ReadOnly {
      * @param atHome see {@link WorkerRoster#isServedBy}
      */
     record SweepReport(int workers, long nextTurnAt, boolean atHome) {}
+
+    /** A query that has no answer until the roster {@linkplain WorkerRoster#isComparedIn is compared} in an epoch. */
+    record IfCompared<R>(long epoch, RosterQuery<R> query) implements RosterQuery<R> {
+        @Override
+        public @Nullable R process(Entry<Integer, @Nullable WorkerRoster> entry) {
+            WorkerRoster roster = entry.getValue();
+            return roster != null && roster.isComparedIn(epoch) ? run(roster) : null;
+        }
+
+        @Override
+        public R run(WorkerRoster roster) {
+            return query.run(roster);
+        }
+    }
+
+    record FindStoredMark() implements RosterQuery<Mark> {
+        @Override
+        public Mark run(WorkerRoster roster) {
+            return roster.saveLog().storedMark();
+        }
+    }
+
+    record CountWorkers() implements RosterQuery<RosterCount> {
+        @Override
+        public RosterCount run(WorkerRoster roster) {
+            return roster.count();
+        }
+    }
+
+    record FindOverview(long now) implements RosterQuery<RosterOverview> {
+        @Override
+        public RosterOverview run(WorkerRoster roster) {
+            return roster.overview(now);
+        }
+    }
+
+    /** Finds the selected ones among the workers that ended last. */
+    record FindRecentlyEnded(Selection selection) implements RosterQuery<Result> {
+        @Override
+        public Result run(WorkerRoster roster) {
+            return Result.of(roster.recentlyEnded().stream()
+                    .filter(selection.endedMatcher())
+                    .toList());
+        }
+    }
+
+    /** Finds the latest end of a name that the roster still has. */
+    record FindLastEnd(String name) implements RosterQuery<WorkerLookupResult> {
+        @Override
+        public WorkerLookupResult run(WorkerRoster roster) {
+            return new WorkerLookupResult(roster.lastEnd(name));
+        }
+    }
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A step of a save. Unlike a {@link RosterCommand}, it also runs on a roster whose load the store has yet to confirm.
+ * A step of a save. Unlike a {@link RosterOperation}, it also runs on a roster whose load the store has yet to confirm.
  */
 public interface SaveCommand<R> extends EntryProcessor<Integer, WorkerRoster, @Nullable R> {
 
@@ -81,11 +81,11 @@ public interface SaveCommand<R> extends EntryProcessor<Integer, WorkerRoster, @N
         }
     }
 
-    /** Answers the ordinal of the {@link SaveLog.Comparison}; see {@link WorkerRoster#compare}. */
-    record Compare(Mark known, Mark found, long epoch) implements SaveCommand<Integer>, BackupPolicy {
+    /** See {@link WorkerRoster#compare}. */
+    record Compare(Mark known, Mark found, long epoch) implements SaveCommand<Compared>, BackupPolicy {
         @Override
-        public Integer run(WorkerRoster roster) {
-            return roster.compare(known, found, epoch).ordinal();
+        public Compared run(WorkerRoster roster) {
+            return new Compared(roster.compare(known, found, epoch));
         }
 
         /** A backup is compared again before it takes over. */
@@ -94,6 +94,8 @@ public interface SaveCommand<R> extends EntryProcessor<Integer, WorkerRoster, @N
             return false;
         }
     }
+
+    record Compared(SaveLog.Comparison result) {}
 
     /** Queues the results that were left to a later save, because their workers take turns often. */
     record QueueDeferredChanges() implements SaveCommand<SaveLog.Summary> {

@@ -59,8 +59,8 @@ import java.util.Objects;
 public final class WorkerProtocol {
 
     public static List<CompactType<?>> types() {
-        var exchange = recordType("dispatch.exchange-turns", WorkerCommand.ExchangeTurns.class);
-        var update = recordType("dispatch.update-worker", WorkerCommand.UpdateWorker.class);
+        var exchange = recordType("dispatch.exchange-turns", ExchangeTurns.class);
+        var update = recordType("dispatch.update-worker", UpdateCommand.UpdateWorker.class);
         var request = recordType("dispatch.call", DurableCommand.Request.class);
         return List.of(
                 roster(),
@@ -68,9 +68,9 @@ public final class WorkerProtocol {
                 recordType("dispatch.sender", Sender.class),
                 recordType("dispatch.worker", WorkerSnapshot.class),
                 recordType("dispatch.order", Order.class),
-                recordType("dispatch.terminate", RosterCommand.Terminate.class),
-                recordType("dispatch.load-roster", RosterCommand.LoadRoster.class),
-                recordType("dispatch.merge-roster", RosterCommand.MergeRoster.class),
+                recordType("dispatch.terminate", WorkerCommand.Terminate.class),
+                recordType("dispatch.load-roster", RosterOperation.LoadRoster.class),
+                recordType("dispatch.merge-roster", RosterOperation.MergeRoster.class),
                 recordType("dispatch.selection", Selection.class),
                 recordType("dispatch.name-filter", NameFilter.class),
                 recordType("dispatch.search-text", SearchText.class),
@@ -79,7 +79,7 @@ public final class WorkerProtocol {
                 recordType("dispatch.search", Search.class),
                 recordType("dispatch.find-hits", RosterQuery.FindHits.class),
                 recordType("dispatch.find-names", RosterQuery.FindNames.class),
-                recordType("dispatch.find-last-end", WorkerCommand.FindLastEnd.class),
+                recordType("dispatch.find-last-end", RosterQuery.FindLastEnd.class),
                 recordType("dispatch.hit", Hit.class),
                 recordType("dispatch.search-result", Search.Result.class),
                 recordType("dispatch.sweep", RosterQuery.Sweep.class),
@@ -87,9 +87,8 @@ public final class WorkerProtocol {
                 exchange,
                 new CompactType<>(
                         "dispatch.exchange-operation",
-                        new WorkerCommand.ExchangeOperation(exchange.specimen(), null),
-                        in -> new WorkerCommand.ExchangeOperation(
-                                Objects.requireNonNull(in.readCompact("command")), null),
+                        new ExchangeOperation(exchange.specimen(), null),
+                        in -> new ExchangeOperation(Objects.requireNonNull(in.readCompact("command")), null),
                         (out, operation) -> out.writeCompact("command", operation.command())),
                 new CompactType<>(
                         request.typeName(),
@@ -113,9 +112,9 @@ public final class WorkerProtocol {
                 recordType("dispatch.unsaved-mail", UnsavedMail.Change.class),
                 recordType("dispatch.omission", SaveLog.Omission.class),
                 recordType("dispatch.mail", MailSnapshot.class),
-                recordType("dispatch.send", MessageCommand.Send.class),
-                recordType("dispatch.accept-send", MessageCommand.Accept.class),
-                recordType("dispatch.refuse-send", MessageCommand.Refuse.class),
+                recordType("dispatch.send", SendCommand.Send.class),
+                recordType("dispatch.accept-send", SendCommand.Accept.class),
+                recordType("dispatch.refuse-send", SendCommand.Refuse.class),
                 recordType("dispatch.key-check", KeyCheck.class),
                 recordType("dispatch.settle", MessageCommand.Settle.class),
                 recordType("dispatch.pass-on", MessageCommand.PassOn.class),
@@ -134,12 +133,12 @@ public final class WorkerProtocol {
                 recordType("dispatch.erase-workers", WorkerCommand.EraseWorkers.class),
                 recordType("dispatch.erasure", Erasure.class),
                 recordType("dispatch.worker-id", WorkerId.class),
-                recordType("dispatch.timed", WorkerCommand.Timed.class),
-                recordType("dispatch.awaited", WorkerCommand.Awaited.class),
-                recordType("dispatch.if-compared", WorkerCommand.IfCompared.class),
-                recordType("dispatch.refuse-update", WorkerCommand.RefuseUpdate.class),
+                recordType("dispatch.timed", RosterCommand.Timed.class),
+                recordType("dispatch.awaited", RosterCommand.Awaited.class),
+                recordType("dispatch.if-compared", RosterQuery.IfCompared.class),
+                recordType("dispatch.refuse-update", UpdateCommand.RefuseUpdate.class),
                 recordType("dispatch.call-reply", DurableCommand.Reply.class),
-                recordType("dispatch.find-stored-mark", WorkerCommand.FindStoredMark.class),
+                recordType("dispatch.find-stored-mark", RosterQuery.FindStoredMark.class),
                 recordType("dispatch.mark", Mark.class),
                 recordType("dispatch.checkpoint", RosterCheckpoint.class),
                 recordType("dispatch.acknowledgment", Acknowledgment.class),
@@ -155,6 +154,7 @@ public final class WorkerProtocol {
                 recordType("dispatch.take-checkpoint", SaveCommand.TakeCheckpoint.class),
                 recordType("dispatch.record-checkpoint", SaveCommand.RecordCheckpoint.class),
                 recordType("dispatch.compare", SaveCommand.Compare.class),
+                recordType("dispatch.compared", SaveCommand.Compared.class),
                 recordType("dispatch.queue-deferred-changes", SaveCommand.QueueDeferredChanges.class),
                 recordType("dispatch.require-full-save", SaveCommand.RequireFullSave.class),
                 recordType("dispatch.retry-rejected", SaveCommand.RetryRejected.class),
@@ -174,10 +174,10 @@ public final class WorkerProtocol {
                 recordType("dispatch.field-names", JsonField.Names.class),
                 fieldValue(),
                 recordType("dispatch.field-match", StateField.Match.class),
-                recordType("dispatch.find-overview", WorkerCommand.FindOverview.class),
+                recordType("dispatch.find-overview", RosterQuery.FindOverview.class),
                 recordType("dispatch.roster-overview", RosterOverview.class),
                 recordType("dispatch.failure-group", FailureGroup.class),
-                recordType("dispatch.find-recently-ended", WorkerCommand.FindRecentlyEnded.class),
+                recordType("dispatch.find-recently-ended", RosterQuery.FindRecentlyEnded.class),
                 recordType("dispatch.new-workers", NewWorkers.class),
                 recordType("dispatch.new-deadline", CommandHandler.NewDeadline.class),
                 recordType("dispatch.deadline", Deadline.class),
@@ -192,7 +192,7 @@ public final class WorkerProtocol {
                         in -> new MemoryCommand(Objects.requireNonNull(in.readCompact("command"))),
                         (out, each) -> out.writeCompact("command", each.command())),
                 recordType("dispatch.reschedule-workers", WorkerCommand.RescheduleWorkers.class),
-                recordType("dispatch.count-workers", WorkerCommand.CountWorkers.class),
+                recordType("dispatch.count-workers", RosterQuery.CountWorkers.class),
                 recordType("dispatch.measure-heap", SaveCommand.MeasureHeap.class),
                 recordType("dispatch.roster-bytes", RosterBytes.class),
                 new CompactType<>(

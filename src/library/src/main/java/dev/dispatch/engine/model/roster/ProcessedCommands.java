@@ -3,7 +3,7 @@ package dev.dispatch.engine.model.roster;
 import dev.dispatch.engine.model.roster.PackedTable.Row;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,9 +45,14 @@ public final class ProcessedCommands extends PackedTable {
     }
 
     /** Runs a new command, and records its answer. A repeated command gets the same answer. */
-    public int once(UUID command, IntSupplier run) {
-        Integer answer = answerTo(command);
-        return answer != null ? answer : record(command, run.getAsInt());
+    public <A> A once(UUID command, AnswerCodec<A> codec, Supplier<A> run) {
+        Integer code = answerTo(command);
+        return codec.decode(code != null ? code : record(command, codec.encode(run.get())));
+    }
+
+    /** The same for a command that answers a count. */
+    public int once(UUID command, Supplier<Integer> run) {
+        return once(command, AnswerCodec.COUNT, run);
     }
 
     /** Records an answer, and returns it. */

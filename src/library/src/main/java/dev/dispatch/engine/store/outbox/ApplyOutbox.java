@@ -2,8 +2,8 @@ package dev.dispatch.engine.store.outbox;
 
 import static dev.dispatch.engine.model.roster.ProcessedCommands.NO_ID;
 
-import dev.dispatch.engine.cluster.protocol.RosterCommand;
-import dev.dispatch.engine.cluster.protocol.WorkerCommand.UpdateWorker;
+import dev.dispatch.engine.cluster.protocol.RosterOperation;
+import dev.dispatch.engine.cluster.protocol.UpdateCommand.UpdateWorker;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.OutboxHandler;
 import dev.dispatch.engine.model.RosterMail;
@@ -11,6 +11,7 @@ import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.query.Selection;
+import dev.dispatch.engine.model.roster.AnswerCodec;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
@@ -24,19 +25,29 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies rows of the outbox, and answers the ordinal of a {@link Result} for each. Their receipts deduplicate the
- * rows; see {@link OutboxHandler#apply}.
+ * Applies rows of the outbox, and answers a {@link Result} for each. Their receipts deduplicate the rows; see
+ * {@link OutboxHandler#apply}.
  *
  * @param limit of a mailbox
  */
 public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, long clusterTime)
-        implements RosterCommand<long[]> {
+        implements RosterOperation<ApplyOutbox.Results> {
 
     public enum Result {
         WAITING,
         /** The row was applied before, and no save has deleted it yet. */
         REPEATED,
         APPLIED
+    }
+
+    /** One result for each row. */
+    @SuppressWarnings("ArrayRecordComponent") // sent, never compared
+    public record Results(int[] codes) {
+        private static final AnswerCodec<Result> CODEC = AnswerCodec.of(Result.values());
+
+        public Result get(int row) {
+            return CODEC.decode(codes[row]);
+        }
     }
 
     /** What the relay has found out about a row, so that all replicas decide alike. */
@@ -68,9 +79,9 @@ public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, 
     }
 
     @Override
-    public long[] run(WorkerRoster roster) {
+    public Results run(WorkerRoster roster) {
         roster.setTime(now, clusterTime);
-        long[] results = new long[changes.size()];
+        int[] results = new int[changes.size()];
         // A row that commits late can wait before applied ones, so the check of the previous row is not enough
         Set<String> blocked = new HashSet<>();
         for (int index = 0; index < results.length; index++) {
@@ -80,9 +91,9 @@ public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, 
             if (result == Result.WAITING) {
                 blocked.add(name);
             }
-            results[index] = result.ordinal();
+            results[index] = Results.CODEC.encode(result);
         }
-        return results;
+        return new Results(results);
     }
 
     private Result apply(Change change, WorkerRoster roster) {

@@ -2,7 +2,7 @@ package dev.dispatch.engine.store.outbox;
 
 import dev.dispatch.engine.cluster.RosterRequests;
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
-import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.cluster.protocol.UpdateCommand;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
 import dev.dispatch.engine.model.roster.RosterId;
@@ -86,7 +86,7 @@ public final class OutboxRelay {
          * The command that gives a worker the state of a row. Null if this instance cannot compute the schedule; the
          * row then waits.
          */
-        WorkerCommand.@Nullable UpdateWorker replacement(WorkerSnapshot worker, NewWorker row);
+        UpdateCommand.@Nullable UpdateWorker replacement(WorkerSnapshot worker, NewWorker row);
     }
 
     /** Where the rows come from. */

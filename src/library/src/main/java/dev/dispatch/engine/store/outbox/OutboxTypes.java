@@ -12,6 +12,7 @@ public final class OutboxTypes {
     public static List<CompactType<?>> all() {
         return List.of(
                 recordType("dispatch.apply-outbox", ApplyOutbox.class),
+                recordType("dispatch.outbox-results", ApplyOutbox.Results.class),
                 recordType("dispatch.outbox-change", ApplyOutbox.Change.class),
                 recordType("dispatch.pending-row", PendingRow.class),
                 recordType("dispatch.wake-relay", RelayNotifier.WakeUp.class));

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.outbox;
 
-import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.cluster.protocol.UpdateCommand;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.roster.ArrayBytes;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
@@ -40,7 +40,7 @@ final class RowChecker {
             @Nullable OutboxReceipt previous,
             @Nullable WorkerSnapshot replaced,
             KeyCheck key) {
-        WorkerCommand.UpdateWorker replacement = replaced == null ? null : kind.replacement(replaced, row.worker());
+        UpdateCommand.UpdateWorker replacement = replaced == null ? null : kind.replacement(replaced, row.worker());
         Verdict verdict = !isReadable(row) || (replaced != null && replacement == null)
                 ? Verdict.UNREADABLE
                 : kind.reserveForRow(growth(row, replaced)) ? Verdict.READY : Verdict.NO_ROOM;

@@ -26,14 +26,14 @@ final class SentRows {
     private final Mark from;
     private final long sentAt;
     private final List<WorkerId> workerOfRow;
-    private final CompletableFuture<long @Nullable []> answer;
+    private final CompletableFuture<ApplyOutbox.@Nullable Results> answer;
     private boolean isCollected;
 
     SentRows(
             RosterId roster,
             ApplyOutbox command,
             Map<WorkerId, WorkerRows> page,
-            CompletableFuture<long @Nullable []> answer) {
+            CompletableFuture<ApplyOutbox.@Nullable Results> answer) {
         this.roster = roster;
         this.from = command.from();
         this.sentAt = command.now();
@@ -59,10 +59,10 @@ final class SentRows {
         record(null);
     }
 
-    private void record(long @Nullable [] results) {
+    private void record(ApplyOutbox.@Nullable Results results) {
         for (int row = 0; row < workerOfRow.size(); row++) {
             Objects.requireNonNull(workers.get(workerOfRow.get(row)))
-                    .record(results == null ? Result.WAITING : Result.values()[(int) results[row]]);
+                    .record(results == null ? Result.WAITING : results.get(row));
         }
         isCollected = true;
     }

@@ -9,7 +9,7 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.RosterRequests;
-import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.cluster.protocol.UpdateCommand;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.roster.RosterId;
@@ -173,7 +173,7 @@ final class RelayedRoster implements OutboxRelay.Kind {
     }
 
     @Override
-    public WorkerCommand.@Nullable UpdateWorker replacement(WorkerSnapshot worker, NewWorker row) {
+    public UpdateCommand.@Nullable UpdateWorker replacement(WorkerSnapshot worker, NewWorker row) {
         return null;
     }
 }

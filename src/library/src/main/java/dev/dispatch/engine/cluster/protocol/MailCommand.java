@@ -1,16 +1,20 @@
-package dev.dispatch.engine.console;
+package dev.dispatch.engine.cluster.protocol;
 
-import dev.dispatch.engine.cluster.protocol.RosterCommand;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.query.MessageSelection;
+import dev.dispatch.engine.model.roster.AnswerCodec;
 import dev.dispatch.engine.model.value.NewWorker;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Predicate;
 
 /** An operator's change of messages. It answers how many it has changed, and is idempotent for each command id. */
-interface MailCommand extends RosterCommand<Integer> {
+public sealed interface MailCommand extends RosterCommand<Integer> {
+    @Override
+    default AnswerCodec<Integer> answers() {
+        return AnswerCodec.COUNT;
+    }
 
     record Retry(UUID command, List<Message> messages, List<NewWorker> initial, int limit, long now)
             implements MailCommand {

@@ -1,0 +1,84 @@
+package dev.dispatch.engine.cluster.protocol;
+
+import dev.dispatch.engine.model.RosterMail;
+import dev.dispatch.engine.model.RosterMail.SendResult;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.mailbox.KeyCheck;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.roster.AnswerCodec;
+import dev.dispatch.engine.model.value.NewWorker;
+import java.util.UUID;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The message of a {@code send} or a {@code call}, and its replays. */
+public sealed interface SendCommand extends RosterCommand<SendResult> {
+    @Override
+    default AnswerCodec<SendResult> answers() {
+        return SendResult.CODEC;
+    }
+
+    /** See {@link RosterMail#send}. A refusal is remembered too, so a late copy cannot overturn it. */
+    record Send(UUID command, Message message, @Nullable NewWorker initial, KeyCheck key, int limit, long now)
+            implements SendCommand {
+        @Override
+        public Send at(long ownerTime) {
+            return new Send(command, message, initial, key, limit, ownerTime);
+        }
+
+        @Override
+        public SendResult run(WorkerRoster roster) {
+            return roster.processedCommands()
+                    .once(command, answers(), () -> roster.mail().send(message, initial, key, limit, now));
+        }
+
+        @Override
+        public Predicate<String> affectedNames() {
+            return message.name()::equals;
+        }
+
+        @Override
+        public boolean awaitsStore() {
+            return message.caller() == null;
+        }
+
+        @Override
+        public boolean isConflict(SendResult answer) {
+            return answer != SendResult.ACCEPTED;
+        }
+
+        @Override
+        public RosterCommand<?> forBackups(SendResult answer) {
+            return isConflict(answer)
+                    ? new Refuse(command, answer, now)
+                    : new Accept(command, message, initial, key, now);
+        }
+    }
+
+    /**
+     * Replays a {@link Send} that the owner has accepted. A backup that has missed a change might see a full mailbox or
+     * no worker, and drop the message.
+     */
+    record Accept(UUID command, Message message, @Nullable NewWorker initial, KeyCheck key, long now)
+            implements SendCommand {
+
+        @Override
+        public SendResult run(WorkerRoster roster) {
+            return roster.processedCommands().once(command, answers(), () -> {
+                roster.mail().forward(message, initial, key, Integer.MAX_VALUE, now);
+                return SendResult.ACCEPTED;
+            });
+        }
+    }
+
+    /**
+     * Replays a {@link Send} that the owner has refused. A backup that has missed a change might accept the message.
+     */
+    record Refuse(UUID command, SendResult answer, long now) implements SendCommand {
+
+        @Override
+        public SendResult run(WorkerRoster roster) {
+            return roster.processedCommands().once(command, answers(), () -> answer);
+        }
+    }
+}

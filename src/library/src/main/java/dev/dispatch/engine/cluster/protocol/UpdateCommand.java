@@ -1,0 +1,68 @@
+package dev.dispatch.engine.cluster.protocol;
+
+import dev.dispatch.engine.model.CommandHandler;
+import dev.dispatch.engine.model.CommandHandler.UpdateResult;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.roster.AnswerCodec;
+import dev.dispatch.engine.model.value.Deadline;
+import dev.dispatch.engine.model.value.StateChange;
+import java.util.UUID;
+import java.util.function.Predicate;
+
+/** The compare-and-set of a state, and its replay. */
+public sealed interface UpdateCommand extends RosterCommand<UpdateResult> {
+    @Override
+    default AnswerCodec<UpdateResult> answers() {
+        return UpdateResult.CODEC;
+    }
+
+    /** Replaces the state of a worker; see {@link CommandHandler#update}. */
+    @SuppressWarnings("ArrayRecordComponent") // sent, never compared
+    record UpdateWorker(
+            UUID command,
+            String name,
+            long enlistedAt,
+            long revision,
+            byte[] state,
+            StateChange change,
+            Deadline next,
+            long now)
+            implements UpdateCommand {
+        @Override
+        public UpdateWorker at(long ownerTime) {
+            return new UpdateWorker(command, name, enlistedAt, revision, state, change, next, ownerTime);
+        }
+
+        @Override
+        public UpdateResult run(WorkerRoster roster) {
+            return roster.commands().update(command, name, enlistedAt, revision, state, change, next, now);
+        }
+
+        @Override
+        public Predicate<String> affectedNames() {
+            return name::equals;
+        }
+
+        @Override
+        public boolean isConflict(UpdateResult answer) {
+            return answer != UpdateResult.MADE;
+        }
+
+        @Override
+        public RosterCommand<?> forBackups(UpdateResult answer) {
+            return isConflict(answer) ? new RefuseUpdate(command, name, enlistedAt, revision, now) : this;
+        }
+    }
+
+    /**
+     * Replays an {@link UpdateWorker} that the owner has refused. A backup that has missed a change may see no
+     * conflict. It must not make the update, because the caller retries with a new command, and a failover would then
+     * apply the change twice.
+     */
+    record RefuseUpdate(UUID command, String name, long enlistedAt, long revision, long now) implements UpdateCommand {
+        @Override
+        public UpdateResult run(WorkerRoster roster) {
+            return roster.commands().refuseUpdate(command, name, enlistedAt, revision, now);
+        }
+    }
+}
