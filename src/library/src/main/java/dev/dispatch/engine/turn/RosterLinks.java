@@ -36,7 +36,8 @@ final class RosterLinks {
      */
     private static final long SWEEP_TIMEOUT_MILLIS = 2_000;
 
-    private static final Comparator<RosterLink> BY_DEADLINE = Comparator.comparingLong(RosterLink::oldestDeadline);
+    private static final Comparator<RosterLink> BY_DEADLINE =
+            Comparator.comparingLong(link -> link.deadlines.oldestDeadline());
 
     private final Map<Integer, RosterLink> byKey = new HashMap<>();
     private final Rosters rosters;
@@ -157,7 +158,7 @@ final class RosterLinks {
                 called.add(link);
             }
         }
-        called.sort(Comparator.comparingLong(RosterLink::nextCallAt));
+        called.sort(Comparator.comparingLong(link -> link.deadlines.nextCallAt()));
         return called;
     }
 
@@ -213,7 +214,7 @@ final class RosterLinks {
     long advanceExtraRounds(long now) {
         long next = Deadline.NEVER;
         for (RosterLink link : byKey.values()) {
-            next = Math.min(next, link.advanceExtraRound(now));
+            next = Math.min(next, link.deadlines.advanceExtraRound(now));
         }
         return next;
     }

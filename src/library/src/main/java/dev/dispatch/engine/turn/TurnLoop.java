@@ -308,7 +308,7 @@ public final class TurnLoop<S> {
             // is on the smaller side. Otherwise a change here would win that merge against all that the others did
             case IN_MINORITY -> isOutnumbered || isSuspended;
             // Workers that are suspected of crashing instances run one at a time, so the next crash shows the culprit
-            case TAKES_SUSPECT -> link.hasDueSuspect() && !links.runsSuspect();
+            case TAKES_SUSPECT -> link.deadlines.hasDueSuspect() && !links.runsSuspect();
             case AWAITS_STORE -> committer != null && kind.settings().awaitStore();
             // A turn must not act on a state that a crash can undo. So it waits for the save of the command that has
             // set its state, unless the store is away
