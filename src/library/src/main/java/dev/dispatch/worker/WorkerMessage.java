@@ -26,6 +26,8 @@ public interface WorkerMessage<S> {
      * with this key. The key counts from the first success until {@code keep-keys} has passed, even if the worker ends
      * meanwhile. So a message that has failed for good can be sent again with the same key.
      *
+     * <p>A message is {@linkplain MessageRejectedException rejected} if a message of another type has used its key.
+     *
      * <p>A key must not contain U+0000 or an unpaired surrogate. In Kotlin, a property of this name is not enough: add
      * {@code override fun idempotencyKey() = idempotencyKey}.
      */

@@ -112,7 +112,7 @@ record MessageBugs(WorkerSimulation world) {
                 given.since(),
                 given.trace(),
                 given.message(),
-                false);
+                null);
         WorkerEntry changed = new WorkerEntry(
                 entry.state(),
                 entry.version(),

@@ -112,11 +112,13 @@ final class SimulatedRosterClient implements KindConnection<State> {
         try {
             boolean isStored = world.scenario.hasStore()
                     && instance.store()
-                            .contains(
+                            .find(
                                     kind().name(),
                                     message.name(),
                                     Objects.requireNonNull(message.key()),
-                                    instance.clock.millis());
+                                    instance.clock.millis())
+                            .filter(used -> used.isRepeatedBy(message))
+                            .isPresent();
             return new KeyCheck(isStored ? KeyCheck.Result.STORED : KeyCheck.Result.NOT_FOUND, null, keptSince);
         } catch (StoreException e) {
             throw new WorkersUnavailableException(SimulatedSenders.UNCHECKED, e);

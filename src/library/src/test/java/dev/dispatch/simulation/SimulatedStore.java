@@ -8,6 +8,7 @@ import dev.dispatch.engine.instances.PermitSource;
 import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.mailbox.StoredOutbox;
+import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
@@ -33,6 +34,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -276,12 +278,12 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource, Stor
     }
 
     @Override
-    public boolean contains(String kind, String name, String key, long now) {
+    public Optional<UsedKey> find(String kind, String name, String key, long now) {
         String outage = loop.outage();
         if (outage != null) {
             throw new StoreException(outage, false);
         }
-        return connection.read(rows -> rows.mail.hasKey(name, key, now));
+        return connection.read(rows -> rows.mail.findKey(name, key, now));
     }
 
     @Override

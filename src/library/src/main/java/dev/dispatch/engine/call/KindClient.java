@@ -17,6 +17,7 @@ import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.query.Search.Result;
 import dev.dispatch.engine.model.query.Selection;
@@ -242,11 +243,13 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
 
     @Override
     public KeyCheck checkKey(Message message, long keptSince) {
-        WorkerStore store = opened().context().store().orElse(null);
+        Optional<WorkerStore> store = opened().context().store();
         String name = message.name();
         String key = Objects.requireNonNull(message.key());
         try {
-            if (store == null || !store.keys().contains(kind.name(), name, key, workers.clock.millis())) {
+            Optional<UsedKey> used =
+                    store.flatMap(opened -> opened.keys().find(kind.name(), name, key, workers.clock.millis()));
+            if (used.isEmpty() || !used.get().isRepeatedBy(message)) {
                 return KeyCheck.notFound(keptSince);
             }
         } catch (StoreException e) {

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.model;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.memory.DeadlineIndex;
 import dev.dispatch.engine.model.memory.UnsavedMail;
 import dev.dispatch.engine.model.roster.NameIndex;
@@ -304,11 +305,11 @@ final class ExchangeHandler {
 
         private void begin(int slot, WorkerEntry entry, @Nullable Envelope message) {
             statistics.recordWait(slot, now);
-            boolean isRepeat = message != null && mail.hasKey(message.message(), now);
+            UsedKey usedKey = message == null ? null : mail.findKey(message.message(), now);
             if (message == null && workers.firstMessage(slot) != null) {
                 mail.keepWorker(workers.name[slot]);
             }
-            lifecycle.begin(slot, entry, exchange.firstToken() + due.size(), exchange, message, isRepeat);
+            lifecycle.begin(slot, entry, exchange.firstToken() + due.size(), exchange, message, usedKey);
             due.add(workers.asStored(slot));
             if (changes.recordsAttemptsOf(entry)) {
                 changes.save(slot);
@@ -329,7 +330,7 @@ final class ExchangeHandler {
                     .takeWhile(each -> each.status() == Envelope.Status.WAITING
                             && each.dueAt() <= Math.min(now, workers.nextTurnAt[slot])
                             && !mustWait(each, request)
-                            && !mail.hasKey(each.message(), now)
+                            && mail.findKey(each.message(), now) == null
                             && (each.message().key() == null
                                     || keys.add(each.message().key())))
                     .toList();

@@ -49,10 +49,10 @@ import org.jspecify.annotations.Nullable;
  *       and the removal of the message, so one transaction saves them all.
  * </ol>
  *
- * <p>A <em>repeat</em> is a message whose idempotency key was used before. While its worker lives, the attempt finds
- * that out. The rare cases at the end of this class are about messages whose worker has ended. Such a repeat must
- * neither create the worker again nor count as a dead letter. The roster cannot read the keys in the store, so the
- * message waits until a command brings a {@link KeyCheck}. It waits either in a mailbox without a worker, for
+ * <p>A <em>repeat</em> is a message whose idempotency key and type were used before. While its worker lives, the
+ * attempt finds that out. The rare cases at the end of this class are about messages whose worker has ended. Such a
+ * repeat must neither create the worker again nor count as a dead letter. The roster cannot read the keys in the store,
+ * so the message waits until a command brings a {@link KeyCheck}. It waits either in a mailbox without a worker, for
  * {@link #passOn}, or as a hidden dead letter, for {@link #settle}. Its stored status says which.
  */
 public final class RosterMail {
@@ -214,18 +214,19 @@ public final class RosterMail {
     // A message is handled
 
     /**
-     * Whether this roster has the idempotency key of a message. If not, the store may still have it, because the roster
+     * The idempotency key of a message, if this roster has it. If not, the store may still have it, because the roster
      * forgets a key when it is saved.
      */
-    boolean hasKey(Message message, long now) {
+    @Nullable
+    UsedKey findKey(Message message, long now) {
         String key = message.key();
         if (key == null) {
-            return false;
+            return null;
         }
         UnsavedMail.Change unsaved =
                 changes.hasStore() ? changes.log().mail().find(UsedKey.identity(message.name(), key)) : null;
         UsedKey used = unsaved != null ? (UsedKey) unsaved.item() : keys.find(message.name(), key);
-        return used != null && used.expiresAt() > now;
+        return used != null && used.expiresAt() > now ? used : null;
     }
 
     /**
@@ -538,7 +539,7 @@ public final class RosterMail {
      * unknown name.
      */
     public boolean dropRepeat(Message message, @Nullable NewWorker initial, KeyCheck key, long now) {
-        if (!key.isStored() && !hasKey(message, now)) {
+        if (!key.isStored() && !(findKey(message, now) instanceof UsedKey used && used.isRepeatedBy(message))) {
             return false;
         }
         if (message.caller() == null) {

@@ -11,6 +11,8 @@ import static dev.dispatch.engine.model.value.WaitReason.SCHEDULE;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.value.Deadline;
+import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.model.value.EntryBuilder;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Mark;
@@ -189,10 +191,15 @@ final class WorkerLifecycle {
      *
      * @param token a fencing token: only a result with this token will be accepted
      * @param message the message to handle; null for the scheduled turn
-     * @param isRepeat whether the roster has the idempotency key of that message
+     * @param usedKey the idempotency key of that message, if the roster has it
      */
     void begin(
-            int slot, WorkerEntry entry, long token, Exchange exchange, @Nullable Envelope message, boolean isRepeat) {
+            int slot,
+            WorkerEntry entry,
+            long token,
+            Exchange exchange,
+            @Nullable Envelope message,
+            @Nullable UsedKey usedKey) {
         long dueAt = workers.nextTurnAt[slot];
         // The key is a hash of what the attempt starts from. A backup that has missed a change computes another key,
         // and so refuses the result
@@ -200,7 +207,7 @@ final class WorkerLifecycle {
                 Mark.mix(Mark.mix(workers.enlistedAt[slot], workers.turns[slot]), entry.checksumWith(entry.state()));
         String trace = workers.traces.get(workers.name[slot]);
         if (message != null) {
-            turnKey = Mark.mix(turnKey, message.id().getLeastSignificantBits() + (isRepeat ? 1 : 0));
+            turnKey = Mark.mix(turnKey, message.id().getLeastSignificantBits() + (usedKey != null ? 1 : 0));
             trace = message.message().trace();
         }
         EntryBuilder next = new EntryBuilder(entry);
@@ -213,7 +220,7 @@ final class WorkerLifecycle {
                 exchange.now(),
                 trace,
                 message,
-                isRepeat);
+                usedKey);
         next.holds = TurnHolds.NONE; // all have expired
         transition(Event.BEGIN, slot, entry, next, dueAt);
     }

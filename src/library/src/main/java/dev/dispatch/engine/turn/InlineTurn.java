@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.MDC;
@@ -36,7 +37,7 @@ public record InlineTurn(TurnResult result, List<Throwable> thrown) {
                         0,
                         worker,
                         withdrawn,
-                        now -> false,
+                        _ -> Optional.empty(),
                         clock,
                         () -> TimeUnit.MILLISECONDS.toNanos(clock.millis()),
                         null);

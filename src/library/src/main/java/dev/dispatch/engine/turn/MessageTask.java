@@ -11,9 +11,11 @@ import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.turn.limits.RetryBackoff;
 import dev.dispatch.engine.turn.observation.CauseChain;
+import dev.dispatch.worker.MessageRejectedException;
 import dev.dispatch.worker.WorkerMessage;
 import java.util.Objects;
-import java.util.function.LongPredicate;
+import java.util.Optional;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,21 +40,21 @@ final class MessageTask<S> implements TurnTask<S> {
     private final WorkerEntry.Attempt attempt;
     private final Envelope envelope;
     private final Message message;
-    private final LongPredicate isKeyStored;
+    private final LongFunction<Optional<UsedKey>> storedKey;
     private @Nullable WorkerMessage<S> decoded;
 
     /** True between {@link #prepare} and {@link #call}. */
     private boolean isReadingState;
 
-    /** {@code isKeyStored} asks the store whether the key of the message counts at some time. */
-    MessageTask(WorkerKind<S> kind, WorkerSnapshot worker, LongPredicate isKeyStored) {
+    /** {@code storedKey} finds the key of the message in the store, if that key counts at some time. */
+    MessageTask(WorkerKind<S> kind, WorkerSnapshot worker, LongFunction<Optional<UsedKey>> storedKey) {
         this.kind = kind;
         this.worker = worker;
         this.entry = worker.entry();
         this.attempt = Objects.requireNonNull(entry.attempt());
         this.envelope = Objects.requireNonNull(attempt.message());
         this.message = envelope.message();
-        this.isKeyStored = isKeyStored;
+        this.storedKey = storedKey;
     }
 
     @Override
@@ -93,7 +95,15 @@ final class MessageTask<S> implements TurnTask<S> {
     @Override
     public @Nullable Ending prepare(long now) {
         try {
-            if (attempt.isRepeat() || isKeyStored.test(now)) {
+            UsedKey used = attempt.usedKey() != null
+                    ? attempt.usedKey()
+                    : storedKey.apply(now).orElse(null);
+            if (used != null && !used.isRepeatedBy(message)) {
+                throw new MessageRejectedException(
+                        "A message of the type %s has used this idempotency key; give the message %s a key of its own"
+                                .formatted(used.type(), message.type()));
+            }
+            if (used != null) {
                 return new Ending(Outcome.DUPLICATE, scheduledTurn(), "");
             }
         } catch (StoreException e) {
@@ -151,6 +161,7 @@ final class MessageTask<S> implements TurnTask<S> {
                 : new UsedKey(
                         message.name(),
                         message.key(),
+                        message.type(),
                         now + kind.settings().keepKeys().toMillis());
     }
 

@@ -28,9 +28,10 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongPredicate;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -105,7 +106,7 @@ final class RunningTurn<S> implements Turn {
             int rosterKey,
             WorkerSnapshot worker,
             Set<Long> withdrawn,
-            LongPredicate isKeyStored,
+            LongFunction<Optional<UsedKey>> storedKey,
             InstantSource clock,
             LongSupplier nanoTime,
             @Nullable RunningTurn<S> first) {
@@ -120,7 +121,7 @@ final class RunningTurn<S> implements Turn {
         this.clock = clock;
         this.nanoTime = nanoTime;
         this.task =
-                entry.isReceiving() ? new MessageTask<>(kind, worker, isKeyStored) : new ScheduledTask<>(kind, worker);
+                entry.isReceiving() ? new MessageTask<>(kind, worker, storedKey) : new ScheduledTask<>(kind, worker);
     }
 
     // The attempt
@@ -390,7 +391,7 @@ final class RunningTurn<S> implements Turn {
         WorkerSnapshot same =
                 new WorkerSnapshot(name(), after, worker.enlistedAt(), worker.turns(), worker.nextTurnAt(), 0, null);
         RunningTurn<S> follower =
-                new RunningTurn<>(kind, rosterKey, same, withdrawn, next.isKeyStored(), clock, nanoTime, first);
+                new RunningTurn<>(kind, rosterKey, same, withdrawn, next.storedKey(), clock, nanoTime, first);
         follower.pipeline = pipeline;
         follower.hasSkippedBacklog = hasSkippedBacklog;
         follower.earlierNanos = attemptNanos();

@@ -11,6 +11,7 @@ import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.mailbox.StoredOutbox;
+import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.roster.Sender;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.RosterEvents;
@@ -38,7 +39,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongPredicate;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -388,9 +389,10 @@ public final class TurnLoop<S> {
         List<RunningTurn<S>> turns = new ArrayList<>(answer.due().size());
         for (WorkerSnapshot worker : answer.due()) {
             WorkerEntry.Attempt attempt = worker.entry().runningAttempt();
-            LongPredicate isKeyStored = prefetchKey(attempt.isRepeat() ? null : attempt.message());
+            LongFunction<Optional<UsedKey>> storedKey =
+                    prefetchKey(attempt.usedKey() != null ? null : attempt.message());
             RunningTurn<S> turn = new RunningTurn<>(
-                    kind, link.key, worker, link.attempts.withdrawn, isKeyStored, clock, client.nanoTime(), null);
+                    kind, link.key, worker, link.attempts.withdrawn, storedKey, clock, client.nanoTime(), null);
             turn.hasSkippedBacklog =
                     exchange.request() != null && exchange.request().skipsBacklog();
             if (outbox != null && committer != null) {
@@ -548,10 +550,10 @@ public final class TurnLoop<S> {
      * <p>When the roster handed the message out, it lacked this key, and it forgets a key only when the store has it.
      * Only this attempt can add keys of its worker. So any answer of the store from now on is right.
      */
-    private LongPredicate prefetchKey(@Nullable Envelope envelope) {
+    private LongFunction<Optional<UsedKey>> prefetchKey(@Nullable Envelope envelope) {
         String key = envelope == null ? null : envelope.message().key();
         if (keys == null || envelope == null || key == null) {
-            return now -> false;
+            return _ -> Optional.empty();
         }
         return keys.prefetch(kind.name(), envelope.name(), key);
     }

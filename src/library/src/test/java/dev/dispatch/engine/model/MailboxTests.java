@@ -107,7 +107,9 @@ class MailboxTests {
         String text = Objects.requireNonNull(attempt.message()).message().type();
         OutboxRow row = new OutboxRow(0, new RosterId("others", 0), OutboxRow.Operation.RUN, now, "Bob", null, null);
         TurnResult.Effects effects = new TurnResult.Effects(
-                List.of(new FollowUp(UUID.randomUUID(), "Ada", row)), new UsedKey("Ada", text, now + 60_000), ADA);
+                List.of(new FollowUp(UUID.randomUUID(), "Ada", row)),
+                new UsedKey("Ada", text, "Note", now + 60_000),
+                ADA);
         byte[] state = (new String(entry.state(), UTF_8) + text).getBytes(UTF_8);
         boolean isSuccess = outcome == Outcome.COMPLETED || outcome == Outcome.FINISHED;
         exchange(
@@ -311,11 +313,11 @@ class MailboxTests {
         send("a");
         handle();
         send("a");
-        assertThat(begin().runningAttempt().isRepeat()).isTrue();
+        assertThat(begin().runningAttempt().usedKey()).isNotNull();
 
         commit(checkpoint());
 
-        assertThat(begin().runningAttempt().isRepeat()).isFalse();
+        assertThat(begin().runningAttempt().usedKey()).isNull();
     }
 
     @ParameterizedTest

@@ -34,7 +34,7 @@ class WorkerEntryTests {
             Map.entry(WorkerEntry.Failure.class, new WorkerEntry.Failure(1, 2, 3, 4, "down", 5)),
             Map.entry(
                     WorkerEntry.Attempt.class,
-                    new WorkerEntry.Attempt(1, 2, new UUID(0, 1), "web-1", 3, 4, null, null, false)),
+                    new WorkerEntry.Attempt(1, 2, new UUID(0, 1), "web-1", 3, 4, null, null, null)),
             Map.entry(History.class, History.of(1, 0, History.Outcome.COMPLETED, "web-1", null, null)));
 
     static List<RecordComponent> fields() {

@@ -14,6 +14,8 @@ import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.model.schedule.WallClock;
 import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.NewWorker;
@@ -36,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
@@ -118,7 +121,7 @@ class MessageTaskTests {
             if (isAway.get()) {
                 throw new StoreException("No connection", false);
             }
-            return key.equals("stored");
+            return Optional.of(new UsedKey(name, key, null, Long.MAX_VALUE)).filter(_ -> key.equals("stored"));
         };
         loop.send("a");
         loop.send("b", "stored");
@@ -141,7 +144,7 @@ class MessageTaskTests {
                 loop.now += loop.clockStep;
                 throw new StoreException("No connection", false);
             }
-            return false;
+            return Optional.empty();
         };
         loop.send("a", "new");
         loop.start();

@@ -8,6 +8,7 @@ import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
+import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.Sender;
 import dev.dispatch.engine.model.value.Exchange;
@@ -25,9 +26,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.LongPredicate;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -156,17 +158,19 @@ class PipelineTests {
         List<String> prefetched = new ArrayList<>();
         loop.keys = new StoredKeys() {
             @Override
-            public boolean contains(String kind, String name, String key, long now) {
+            public Optional<UsedKey> find(String kind, String name, String key, long now) {
                 throw new AssertionError(key + " was not prefetched");
             }
 
             @Override
-            public LongPredicate prefetch(String kind, String name, String key) {
+            public LongFunction<Optional<UsedKey>> prefetch(String kind, String name, String key) {
                 assertThat(loop.ada().entry().isReceiving()).isTrue();
                 prefetched.add(key);
                 return now -> {
                     loop.now += 50;
-                    return key.equals("b");
+                    return key.equals("b")
+                            ? Optional.of(new UsedKey(name, key, null, Long.MAX_VALUE))
+                            : Optional.empty();
                 };
             }
         };
@@ -372,7 +376,7 @@ class PipelineTests {
         loop.settings.put("timeout", "5s");
         loop.keys = (kind, name, key, now) -> {
             loop.now += key.equals("a") ? 3_000 : 0;
-            return false;
+            return Optional.empty();
         };
         send("ab");
         List<Object> seen = new ArrayList<>();

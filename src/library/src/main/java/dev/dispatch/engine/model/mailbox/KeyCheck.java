@@ -17,7 +17,7 @@ public record KeyCheck(Result result, byte @Nullable [] lastState, long keptSinc
     public static final KeyCheck FAILED = new KeyCheck(Result.FAILED, null, 0);
 
     public enum Result {
-        /** The store lacks the key, or need not be asked. */
+        /** The store lacks the key, has it for another type of message, or need not be asked. */
         NOT_FOUND,
         STORED,
         /** The store has not answered, so the message waits in its roster for the check. */

@@ -1,9 +1,15 @@
 package dev.dispatch.engine.model.mailbox;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** An idempotency key whose message a worker has handled. It counts until {@code expiresAt}, in epoch milliseconds. */
-public record UsedKey(String name, String key, long expiresAt) implements MailChange {
+/**
+ * An idempotency key whose message a worker has handled.
+ *
+ * @param type of that message; null if it is unknown, as for a key that an earlier version has stored
+ * @param expiresAt the key counts until this time, in epoch milliseconds
+ */
+public record UsedKey(String name, String key, @Nullable String type, long expiresAt) implements MailChange {
 
     private static final int FIXED_BYTES = 200;
 
@@ -16,7 +22,12 @@ public record UsedKey(String name, String key, long expiresAt) implements MailCh
         return identity(name, key);
     }
 
+    /** Whether a message with this key is a repeat. A message of another type is not, and its attempt rejects it. */
+    public boolean isRepeatedBy(Message message) {
+        return type == null || type.equals(message.type());
+    }
+
     long heapBytes() {
-        return (long) FIXED_BYTES + name.length() + key.length();
+        return (long) FIXED_BYTES + name.length() + key.length() + (type == null ? 0 : type.length());
     }
 }

@@ -17,7 +17,7 @@ public final class UsedKeys {
     public void add(UsedKey key) {
         UsedKey before = keys.remove(key.identity());
         keys.put(key.identity(), key);
-        bytes += before == null ? key.heapBytes() : 0;
+        bytes += key.heapBytes() - (before == null ? 0 : before.heapBytes());
     }
 
     public @Nullable UsedKey find(String name, String key) {

@@ -136,7 +136,8 @@ public final class FollowUps {
     // At the target
 
     public void addReceipt(FollowUp followUp, long now) {
-        receipts.add(new UsedKey(followUp.row().name(), followUp.id().toString(), now + RECEIPT_RETENTION_MILLIS));
+        receipts.add(
+                new UsedKey(followUp.row().name(), followUp.id().toString(), null, now + RECEIPT_RETENTION_MILLIS));
     }
 
     public boolean hasReceipt(FollowUp followUp) {

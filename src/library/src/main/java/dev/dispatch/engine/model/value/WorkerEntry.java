@@ -4,6 +4,8 @@ import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -164,7 +166,7 @@ public record WorkerEntry(
      * @param since when the roster handed it out, plus the time of the earlier messages of its pipeline
      * @param trace see {@link NewWorker#trace}; null after the first turn
      * @param message the message to handle; null for a scheduled turn
-     * @param isRepeat whether the roster has the idempotency key of the message. If not, the store may still have it
+     * @param usedKey the idempotency key of the message, if the roster has it. If not, the store may still have it
      */
     public record Attempt(
             long token,
@@ -175,19 +177,19 @@ public record WorkerEntry(
             long since,
             @Nullable String trace,
             @Nullable Envelope message,
-            boolean isRepeat) {
+            @Nullable UsedKey usedKey) {
         private static final UUID NONE = new UUID(0, 0);
         private static final Envelope ANY_MESSAGE = new Envelope(
                 new Message(NONE, "", "", new byte[0], null, 0, null, null), 0, Envelope.Status.WAITING, 0);
 
         /** An attempt as the store keeps it. {@code WorkerRoster.finishLoad} ends it. */
         public static Attempt stored(String instance, long dueAt, long since, boolean isReceiving) {
-            return new Attempt(0, 0, NONE, instance, dueAt, since, null, isReceiving ? ANY_MESSAGE : null, false);
+            return new Attempt(0, 0, NONE, instance, dueAt, since, null, isReceiving ? ANY_MESSAGE : null, null);
         }
 
         /** Keeps only what identifies this attempt, and so neither its message nor its trace. */
         public Attempt withoutContent() {
-            return new Attempt(token, turnKey, process, "", dueAt, since, null, null, false);
+            return new Attempt(token, turnKey, process, "", dueAt, since, null, null, null);
         }
     }
 
@@ -331,7 +333,7 @@ public record WorkerEntry(
                 waitReason,
                 crashes,
                 failure,
-                new Attempt(last.token, turnKey, last.process, last.instance, last.dueAt, since, trace, next, false),
+                new Attempt(last.token, turnKey, last.process, last.instance, last.dueAt, since, trace, next, null),
                 schedule,
                 plannedAt,
                 edit,

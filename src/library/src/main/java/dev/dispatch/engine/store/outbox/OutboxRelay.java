@@ -101,7 +101,7 @@ public final class OutboxRelay {
 
     /** Looks up the idempotency keys of a page. */
     public interface KeyReader {
-        /** Returns those rows whose keys the store has. Each row must have a message with a key. */
+        /** Returns those rows that repeat a key of the store. Each row must have a message with a key. */
         Set<OutboxReceipt> findRepeats(List<PendingRow> rows, long now);
     }
 

@@ -1,14 +1,16 @@
 package dev.dispatch.engine.store.tables;
 
 import dev.dispatch.engine.model.mailbox.StoredKeys;
+import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.sql.Database;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongPredicate;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,13 +29,13 @@ public final class KeyLookups implements StoredKeys {
     /** Limits the prefetches that nobody awaits, such as during an outage. They wait until the next queries. */
     private static final int MAX_WAITING = 10_000;
 
-    private static final long ABSENT = Long.MIN_VALUE;
-
     /** Only the lookup thread sets the outcome. */
     private static final class Lookup {
         final KeyTable.Id key;
 
-        volatile @Nullable Long expiresAt;
+        /** Null until the store has answered. */
+        volatile @Nullable Map<KeyTable.Id, UsedKey> answer;
+
         volatile @Nullable RuntimeException failure;
 
         Lookup(KeyTable.Id key) {
@@ -56,26 +58,25 @@ public final class KeyLookups implements StoredKeys {
     }
 
     @Override
-    public boolean contains(String kind, String name, String key, long now) {
-        return awaitExpiry(new Lookup(KeyTable.Id.of(kind, name, key))) > now;
+    public Optional<UsedKey> find(String kind, String name, String key, long now) {
+        return await(new Lookup(KeyTable.Id.of(kind, name, key)), now);
     }
 
     @Override
-    public LongPredicate prefetch(String kind, String name, String key) {
+    public LongFunction<Optional<UsedKey>> prefetch(String kind, String name, String key) {
         Lookup lookup = new Lookup(KeyTable.Id.of(kind, name, key));
         if (waiting.size() < MAX_WAITING) {
             waiting.add(lookup);
         }
-        return now -> {
-            Long expiresAt = lookup.expiresAt;
-            if (expiresAt != null) {
-                return expiresAt > now;
-            }
-            return awaitExpiry(lookup.failure == null ? lookup : new Lookup(lookup.key)) > now;
-        };
+        return now -> await(lookup.failure == null ? lookup : new Lookup(lookup.key), now);
     }
 
-    private long awaitExpiry(Lookup lookup) {
+    private Optional<UsedKey> await(Lookup lookup, long now) {
+        Map<KeyTable.Id, UsedKey> answer = Objects.requireNonNullElseGet(lookup.answer, () -> awaitAnswer(lookup));
+        return Optional.ofNullable(answer.get(lookup.key)).filter(used -> used.expiresAt() > now);
+    }
+
+    private Map<KeyTable.Id, UsedKey> awaitAnswer(Lookup lookup) {
         if (outage.get() != null) {
             throw thread.away();
         }
@@ -83,14 +84,14 @@ public final class KeyLookups implements StoredKeys {
         try {
             // A sender may hold the connection that this lookup waits for. Any other stall may end soon, and is worth
             // the wait: without an answer, a send returns before its worker exists
-            return thread.call(() -> expiryOf(lookup), () -> isBorrowing && outage.get() != null);
+            return thread.call(() -> answerTo(lookup), () -> isBorrowing && outage.get() != null);
         } finally {
             waiting.remove(lookup);
         }
     }
 
-    private long expiryOf(Lookup lookup) {
-        if (lookup.expiresAt == null && lookup.failure == null) {
+    private Map<KeyTable.Id, UsedKey> answerTo(Lookup lookup) {
+        if (lookup.answer == null && lookup.failure == null) {
             answer(Stream.concat(Stream.of(lookup), waiting.stream())
                     .distinct()
                     .limit(MAX_KEYS)
@@ -99,25 +100,25 @@ public final class KeyLookups implements StoredKeys {
         if (lookup.failure != null) {
             throw lookup.failure;
         }
-        return Objects.requireNonNull(lookup.expiresAt);
+        return Objects.requireNonNull(lookup.answer);
     }
 
     private void answer(List<Lookup> batch) {
         batch.forEach(waiting::remove);
         try {
             List<KeyTable.Id> keys = batch.stream().map(lookup -> lookup.key).toList();
-            Map<KeyTable.Id, Long> expiries = database.retryOnce(() -> query(keys));
-            batch.forEach(lookup -> lookup.expiresAt = expiries.getOrDefault(lookup.key, ABSENT));
+            Map<KeyTable.Id, UsedKey> found = database.retryOnce(() -> query(keys));
+            batch.forEach(lookup -> lookup.answer = found);
         } catch (RuntimeException e) {
             batch.forEach(lookup -> lookup.failure = e);
         }
     }
 
-    private Map<KeyTable.Id, Long> query(List<KeyTable.Id> keys) {
+    private Map<KeyTable.Id, UsedKey> query(List<KeyTable.Id> keys) {
         isBorrowing = database.borrowsConnections();
         return database.query(jdbc -> {
             isBorrowing = false;
-            return KeyTable.findExpiries(database, jdbc, keys);
+            return KeyTable.find(database, jdbc, keys);
         });
     }
 

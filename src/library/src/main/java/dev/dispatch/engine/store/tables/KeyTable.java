@@ -2,7 +2,6 @@ package dev.dispatch.engine.store.tables;
 
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.roster.OutboxReceipt;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.Upsert;
@@ -11,6 +10,8 @@ import dev.dispatch.engine.store.outbox.PendingRow;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +19,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -31,8 +34,19 @@ public final class KeyTable {
 
     static final Upsert UPSERT = new Upsert("dispatch_keys", "digest, kind, name, idempotency_key, expires_at", 2);
 
+    /**
+     * In the column {@code idempotency_key}, this separates the key from the type of its message. No escaped text
+     * contains it. The type has no column, because H2 breaks a table if two instances add a column at the same time.
+     */
+    private static final String BEFORE_TYPE = "\\type:";
+
     /** The primary key. */
     record Id(String digest, String kind) {
+
+        static Id of(PendingRow row) {
+            Message message = Objects.requireNonNull(row.message());
+            return of(row.roster().kind(), message.name(), Objects.requireNonNull(message.key()));
+        }
 
         static Id of(String kind, String name, String key) {
             byte[] text = (name + '\0' + EscapedText.escape(key)).getBytes(StandardCharsets.UTF_8);
@@ -52,37 +66,42 @@ public final class KeyTable {
             Id.of(kind, key.name(), key.key()).digest(),
             kind,
             key.name(),
-            EscapedText.escape(key.key()),
+            EscapedText.escape(key.key()) + (key.type() == null ? "" : BEFORE_TYPE + EscapedText.escape(key.type())),
             key.expiresAt()
         };
     }
 
     public static OutboxRelay.KeyReader readerForRelay(Database database) {
         return (rows, now) -> {
-            Map<OutboxReceipt, Id> ids = new HashMap<>();
-            for (PendingRow row : rows) {
-                Message message = Objects.requireNonNull(row.message());
-                ids.put(
-                        row.receipt(),
-                        Id.of(row.roster().kind(), message.name(), Objects.requireNonNull(message.key())));
-            }
-            Map<Id, Long> expiries = database.query(jdbc -> findExpiries(database, jdbc, List.copyOf(ids.values())));
-            ids.values().removeIf(id -> expiries.getOrDefault(id, now) <= now);
-            return ids.keySet();
+            List<Id> ids = rows.stream().map(Id::of).toList();
+            Map<Id, UsedKey> used = database.query(jdbc -> find(database, jdbc, ids));
+            return rows.stream()
+                    .filter(row -> used.get(Id.of(row)) instanceof UsedKey key
+                            && key.expiresAt() > now
+                            && key.isRepeatedBy(Objects.requireNonNull(row.message())))
+                    .map(PendingRow::receipt)
+                    .collect(Collectors.toSet());
         };
     }
 
-    /** When these keys expire, if they are stored. There must be at least one. */
-    static Map<Id, Long> findExpiries(Database database, JdbcTemplate jdbc, List<Id> keys) {
-        Map<Id, Long> expiries = new HashMap<>();
+    /** Those of these keys that are stored, even if they have expired. Ask for at least one. */
+    static Map<Id, UsedKey> find(Database database, JdbcTemplate jdbc, List<Id> keys) {
+        Map<Id, UsedKey> found = new HashMap<>();
         database.dialect()
                 .selectByKeys(
                         jdbc,
-                        "SELECT digest, kind, expires_at FROM dispatch_keys",
+                        UPSERT.select().strip(),
                         "digest",
                         keys.stream().map(Id::digest).toArray(String[]::new),
-                        row -> expiries.put(new Id(row.getString(1), row.getString(2)), row.getLong(3)));
-        return expiries;
+                        row -> found.put(new Id(row.getString("digest"), row.getString("kind")), read(row)));
+        return found;
+    }
+
+    private static UsedKey read(ResultSet row) throws SQLException {
+        String[] parts = row.getString("idempotency_key").split(Pattern.quote(BEFORE_TYPE), 2);
+        String key = Objects.requireNonNull(EscapedText.unescape(parts[0]));
+        String type = parts.length == 1 ? null : EscapedText.unescape(parts[1]);
+        return new UsedKey(row.getString("name"), key, type, row.getLong("expires_at"));
     }
 
     /** Deletes expired idempotency keys, also those of kinds that no instance has any more. */

@@ -1,12 +1,14 @@
 package dev.dispatch.engine.turn.limits;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.worker.Pipelined;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongPredicate;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +20,7 @@ public final class Pipeline {
     private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** A waiting message, with the lookup of its idempotency key. */
-    public record Item(Envelope envelope, LongPredicate isKeyStored) {}
+    public record Item(Envelope envelope, LongFunction<Optional<UsedKey>> storedKey) {}
 
     private final Iterator<Item> items;
     private final BooleanSupplier mayGoOn;

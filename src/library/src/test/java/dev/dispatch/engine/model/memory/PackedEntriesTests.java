@@ -20,7 +20,7 @@ class PackedEntriesTests {
     };
     private static final int[] STATE_LENGTHS = {0, 1, 63, 64, 65, 256, 257, 20_000};
     private static final WorkerEntry.Attempt ATTEMPT =
-            new WorkerEntry.Attempt(1, 2, new UUID(0, 1), "web-1", 3, 4, null, null, false);
+            new WorkerEntry.Attempt(1, 2, new UUID(0, 1), "web-1", 3, 4, null, null, null);
 
     private final Random random = new Random(1);
 

@@ -211,7 +211,7 @@ class DecoratedPoolTests {
             store.instanceTable().register("shop", "42".repeat(32));
             save(stores.opened(proxy), "Ada");
 
-            assertThat(store.keys().contains("sites", "Ada", "payment", 1)).isFalse();
+            assertThat(store.keys().find("sites", "Ada", "payment", 1)).isEmpty();
             assertThat(report.isClosed()).isFalse();
         }
 

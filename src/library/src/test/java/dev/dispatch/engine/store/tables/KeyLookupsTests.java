@@ -12,11 +12,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongPredicate;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,8 @@ class KeyLookupsTests {
 
     KeyLookupsTests() {
         DataSource pool = stores.pool("jdbc:h2:mem:" + UUID.randomUUID());
-        TestMail.commit(stores.opened(pool), OpenStores.SITES, TestMail.keys(List.of(new UsedKey("Ada", "7", 9))));
+        TestMail.commit(
+                stores.opened(pool), OpenStores.SITES, TestMail.keys(List.of(new UsedKey("Ada", "7", "Note", 9))));
         DataSource counted = new DelegatingDataSource(pool) {
             @Override
             public Connection getConnection() throws SQLException {
@@ -60,7 +62,7 @@ class KeyLookupsTests {
     }
 
     private boolean contains(int key) {
-        return keys.contains("sites", "Ada", String.valueOf(key), 1);
+        return keys.find("sites", "Ada", String.valueOf(key), 1).isPresent();
     }
 
     @Test
@@ -83,13 +85,14 @@ class KeyLookupsTests {
     void prefetchedKeysShareTheNextQuery() {
         mayConnect.complete(true);
 
-        List<LongPredicate> lookups = IntStream.range(0, 128)
+        List<LongFunction<Optional<UsedKey>>> lookups = IntStream.range(0, 128)
                 .mapToObj(key -> keys.prefetch("sites", "Ada", String.valueOf(key)))
                 .toList();
 
-        assertThat(IntStream.range(0, 128).filter(key -> lookups.get(key).test(8)))
+        assertThat(IntStream.range(0, 128)
+                        .filter(key -> lookups.get(key).apply(8).isPresent()))
                 .containsExactly(7);
-        assertThat(lookups.get(7).test(9)).as("after its expiry").isFalse();
+        assertThat(lookups.get(7).apply(9)).as("after its expiry").isEmpty();
         assertThat(connections).hasValue(1);
     }
 
@@ -97,11 +100,11 @@ class KeyLookupsTests {
     void prefetchedKeyIsLookedUpAgainIfTheQueryOfAnotherHasFailed() {
         mayConnect.complete(true);
         failures.set(2);
-        LongPredicate prefetched = keys.prefetch("sites", "Ada", "7");
+        LongFunction<Optional<UsedKey>> prefetched = keys.prefetch("sites", "Ada", "7");
 
         assertThatThrownBy(() -> contains(1)).isInstanceOf(StoreException.class);
 
-        assertThat(prefetched.test(1)).isTrue();
+        assertThat(prefetched.apply(1)).isPresent();
     }
 
     @Test

@@ -211,7 +211,7 @@ class MailStoreTests {
         RosterCheckpoint.Mail mail = new RosterCheckpoint.Mail(
                 waiting("Ada", 1, 2),
                 List.of(),
-                List.of(new UsedKey("Ada", "key", 9)),
+                List.of(new UsedKey("Ada", "key", "Note", 9)),
                 TestMail.followUps(List.of(TestMail.send(SITES, ODD_MESSAGE))).followUps(),
                 List.of());
         List<String> tables = List.of("dispatch_messages", "dispatch_keys", "dispatch_outbox");
@@ -249,18 +249,21 @@ class MailStoreTests {
         List<String> used = List.of("key", ODD, "\0".repeat(200), "🦸".repeat(200), "\uD800");
         save(
                 SITES,
-                TestMail.keys(
-                        used.stream().map(key -> new UsedKey("Ada", key, 10)).toList()));
+                TestMail.keys(used.stream()
+                        .map(key -> new UsedKey("Ada", key, "Note", 10))
+                        .toList()));
         KeyLookups keys = new KeyLookups(table.database(), () -> null);
 
-        assertThat(used).allMatch(key -> keys.contains("sites", "Ada", key, 9));
+        assertThat(used)
+                .allSatisfy(key ->
+                        assertThat(keys.find("sites", "Ada", key, 9)).contains(new UsedKey("Ada", key, "Note", 10)));
         assertThat(List.of("Key", "key ", "kéy", "\uD801", "?", "\\ud800"))
-                .noneMatch(key -> keys.contains("sites", "Ada", key, 9));
-        assertThat(keys.contains("Sites", "Ada", "key", 9)).isFalse();
-        assertThat(keys.contains("sites", "Adak", "ey", 9)).isFalse();
-        assertThat(keys.contains("sites", "Ada", "key", 10)).isFalse();
-        save(SITES, TestMail.keys(List.of(new UsedKey("Ada", "key", 20))));
-        assertThat(keys.contains("sites", "Ada", "key", 10)).isTrue();
+                .noneMatch(key -> keys.find("sites", "Ada", key, 9).isPresent());
+        assertThat(keys.find("Sites", "Ada", "key", 9)).isEmpty();
+        assertThat(keys.find("sites", "Adak", "ey", 9)).isEmpty();
+        assertThat(keys.find("sites", "Ada", "key", 10)).isEmpty();
+        save(SITES, TestMail.keys(List.of(new UsedKey("Ada", "key", "Note", 20))));
+        assertThat(keys.find("sites", "Ada", "key", 10)).isPresent();
         keys.close();
     }
 
@@ -270,7 +273,7 @@ class MailStoreTests {
         save(
                 SITES,
                 TestMail.keys(IntStream.rangeClosed(0, expired)
-                        .mapToObj(each -> new UsedKey("Ada", "key " + each, each))
+                        .mapToObj(each -> new UsedKey("Ada", "key " + each, "Note", each))
                         .toList()));
         long now = expired + ExpiredKeyCleanup.GRACE_MILLIS;
 

@@ -186,7 +186,7 @@ class QueryPlanTests {
                 table,
                 MAILS,
                 TestMail.keys(IntStream.range(0, ROWS)
-                        .mapToObj(each -> new UsedKey("Ada", "key " + each, 1))
+                        .mapToObj(each -> new UsedKey("Ada", "key " + each, "Note", 1))
                         .toList()));
 
         assertThat(rowsRead(handle)).isLessThan(10);
@@ -204,7 +204,7 @@ class QueryPlanTests {
                 table,
                 MAILS,
                 TestMail.keys(IntStream.range(0, ROWS)
-                        .mapToObj(each -> new UsedKey("Ada", "key " + each, 1))
+                        .mapToObj(each -> new UsedKey("Ada", "key " + each, "Note", 1))
                         .toList()));
 
         assertThat(rowsRead(lookUp)).isOne();

@@ -139,7 +139,7 @@ class ReadReplicaTests {
         pool.setMaximumPoolSize(1);
         WorkerTable table = OpenStores.newTable(new ApplicationDatabase(new DelegatingDataSource(pool) {}));
         table.open();
-        TestMail.commit(table, ITEMS, TestMail.keys(List.of(new UsedKey("Ada", "paid", 7))));
+        TestMail.commit(table, ITEMS, TestMail.keys(List.of(new UsedKey("Ada", "paid", "Note", 7))));
 
         for (int run = 0; run < 8; run++) { // until the driver has prepared the query
             assertThat(TestMail.expiries(table, ITEMS, "Ada", "paid").values()).containsExactly(7L);

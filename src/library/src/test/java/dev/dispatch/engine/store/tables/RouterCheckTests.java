@@ -131,7 +131,7 @@ class RouterCheckTests {
                 hasDefault ? central : null,
                 Map.of("central", central, "north", connect(databaseWithTables(TestDatabase.POSTGRESQL))));
         WorkerTable table = stores.opened(central);
-        TestMail.commit(table, OpenStores.SITES, TestMail.keys(List.of(new UsedKey("Ada", "payment", 9))));
+        TestMail.commit(table, OpenStores.SITES, TestMail.keys(List.of(new UsedKey("Ada", "payment", "Note", 9))));
         OpenStores.save(table, "Bob");
         new JdbcTemplate(central).update("UPDATE dispatch_workers SET ended_at = 1");
         TENANT.set(hasDefault ? null : "central");
@@ -139,7 +139,7 @@ class RouterCheckTests {
 
         TENANT.set("north");
 
-        assertThat(store.keys().contains("sites", "Ada", "payment", 1)).isTrue();
+        assertThat(store.keys().find("sites", "Ada", "payment", 1)).isPresent();
         assertThat(store.reader().findEnded("sites", 5, "Bob", 0)).isPresent();
         assertThat(store.reader()
                         .listEnded("sites", Selection.ALL, 0, new Paging(0, 10))

@@ -44,8 +44,10 @@ class SessionModeTests {
         TestMail.commit(
                 table,
                 SITES,
-                TestMail.keys(
-                        List.of(new UsedKey("Ada", "a", 7), new UsedKey("Ada", "b", 8), new UsedKey("Ada", "c", 9))));
+                TestMail.keys(List.of(
+                        new UsedKey("Ada", "a", "Note", 7),
+                        new UsedKey("Ada", "b", "Note", 8),
+                        new UsedKey("Ada", "c", "Note", 9))));
 
         for (int run = 0; run < RUNS; run++) {
             assertThat(TestMail.expiries(table, SITES, "Ada", "a").values()).containsExactly(7L);

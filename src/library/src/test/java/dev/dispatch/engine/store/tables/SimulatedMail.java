@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -79,8 +80,11 @@ public final class SimulatedMail {
         return keys.values().removeIf(key -> key.name().equals(name));
     }
 
+    public Optional<UsedKey> findKey(String name, String key, long now) {
+        return Optional.ofNullable(keys.get(UsedKey.identity(name, key))).filter(used -> used.expiresAt() > now);
+    }
+
     public boolean hasKey(String name, String key, long now) {
-        UsedKey used = keys.get(UsedKey.identity(name, key));
-        return used != null && used.expiresAt() > now;
+        return findKey(name, key, now).isPresent();
     }
 }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -95,7 +96,9 @@ final class TestMail {
         List<KeyTable.Id> ids = Stream.of(keys)
                 .map(key -> KeyTable.Id.of(roster.kind(), name, key))
                 .toList();
-        return table.database().query(jdbc -> KeyTable.findExpiries(table.database(), jdbc, ids));
+        return table.database().query(jdbc -> KeyTable.find(table.database(), jdbc, ids)).entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, found -> found.getValue().expiresAt()));
     }
 
     /** Commits from the stored mark. */
