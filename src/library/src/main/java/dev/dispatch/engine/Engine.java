@@ -44,6 +44,7 @@ import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.membership.Heartbeat;
 import dev.dispatch.engine.store.membership.MembershipService;
 import dev.dispatch.engine.store.outbox.writer.CurrentTransaction;
+import dev.dispatch.engine.store.tables.KindTable;
 import dev.dispatch.engine.store.tables.PauseTable;
 import dev.dispatch.engine.store.tables.WorkerImport;
 import dev.dispatch.engine.time.TaskThread;
@@ -81,6 +82,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -257,7 +259,7 @@ public final class Engine implements AopInfrastructureBean {
             // A program names its cluster on purpose, so a new name is no sign of a renamed application
             store = WorkerStore.open(
                     properties,
-                    program.isPresent() ? Set.of() : declared.keySet(),
+                    program.isPresent() ? Map.of() : declarations(),
                     settings.usesApplicationDatabase() ? application.getBeanFactory() : null,
                     findImport(),
                     failures.get());
@@ -284,6 +286,15 @@ public final class Engine implements AopInfrastructureBean {
             ProcessShutdown.refuseStartIfInProgress();
             throw e;
         }
+    }
+
+    private Map<String, KindTable.Declaration> declarations() {
+        return declared.values().stream()
+                .map(KindClient::kind)
+                .collect(Collectors.toMap(
+                        WorkerKind::name,
+                        kind -> new KindTable.Declaration(
+                                kind.codec().javaType().getRawClass(), kind.isNamedAfterBean())));
     }
 
     @SuppressWarnings("unchecked") // the bean has the states of the kind that it names

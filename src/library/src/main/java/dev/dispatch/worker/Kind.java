@@ -11,10 +11,12 @@ import java.lang.annotation.Target;
  * {@code @Bean} method, which takes precedence.
  *
  * <p>The name appears in settings, metrics and the console, and is the {@code @Qualifier} of the kind's
- * {@link Workers}. The store keeps the workers under this name, so a renamed kind starts without workers.
+ * {@link Workers}. The store keeps the workers under this name, so a renamed kind starts without workers. If a bean
+ * without this annotation seems renamed, Dispatch refuses the start.
  *
- * <p>Clusters that share a store must have no kind in common, but Dispatch checks that only at the start of a cluster.
- * So to move a kind between two running applications, remove it from the first before you add it to the second.
+ * <p>Clusters that share a store must have no kind in common. Dispatch refuses the start of an instance if another
+ * cluster runs one of its kinds. So to move a kind between two running applications, remove it from the first before
+ * you add it to the second.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)

@@ -52,7 +52,7 @@ import java.lang.annotation.Target;
  * execution from one on a frozen instance, so its steps must tolerate an overlap.
  *
  * <p>Two applications that share a store need different kinds for their jobs, so set {@code dispatch.recurring-kind} in
- * one of them.
+ * one of them. Otherwise the start of the second one is refused.
  *
  * <p>The method may be {@code @Transactional} or {@code @Retryable}. The pause of a job survives a deploy.
  */

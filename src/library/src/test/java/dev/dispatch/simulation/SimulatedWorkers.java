@@ -228,7 +228,7 @@ final class SimulatedWorkers {
         WorkerKind<State> kind = new WorkerKind<>(KIND, () -> worker, CODEC, world.scenario.settings());
         return world.scenario.targets().isEmpty()
                 ? kind
-                : kind.withMessages(MESSAGES).pipelined(world.isPipelined);
+                : kind.withMessages(MESSAGES).annotated(world.isPipelined, true);
     }
 
     /** Ends some attempts by a snooze, right after they have begun. */

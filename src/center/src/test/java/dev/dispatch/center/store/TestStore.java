@@ -16,7 +16,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import tools.jackson.databind.json.JsonMapper;
@@ -100,7 +99,7 @@ record TestStore(String url) {
     void open(StoreImport<Superhero> heroes) {
         WorkerStore store = WorkerStore.open(
                         TestSettings.of(settings().toArray(String[]::new)),
-                        Set.of(),
+                        Map.of(),
                         null,
                         new WorkerImport<>(heroes, JSON::writeValueAsBytes, InstantSource.system()),
                         new TaskFailures(Meters.NONE))

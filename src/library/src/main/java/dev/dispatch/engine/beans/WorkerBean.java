@@ -27,7 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * @param name of the bean
  */
-record WorkerBean(String name, String kind, ResolvableType type, boolean isPipelined) {
+record WorkerBean(String name, String kind, ResolvableType type, boolean isPipelined, boolean hasKindAnnotation) {
     /** Such a name needs no escaping in a setting or a URL. */
     private static final Pattern KIND = Pattern.compile("[A-Za-z][\\w.-]{0,63}");
 
@@ -69,7 +69,8 @@ record WorkerBean(String name, String kind, ResolvableType type, boolean isPipel
         if (kind != null && !isValidKind(kind)) {
             throw new StartRefusedException("@Kind(\"%s\") on the bean '%s': %s".formatted(kind, name, KIND_RULE));
         }
-        return new WorkerBean(name, kind == null ? name : kind, type, isPipelined(factory, type.toClass()));
+        return new WorkerBean(
+                name, kind == null ? name : kind, type, isPipelined(factory, type.toClass()), kind != null);
     }
 
     /** The value of {@link Kind} on a {@code @Bean} method, or else on the class; null if neither has one. */

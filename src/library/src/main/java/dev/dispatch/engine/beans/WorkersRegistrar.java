@@ -163,7 +163,7 @@ public record WorkersRegistrar(
                         settings.ofKind(kind),
                         observer(beans, kind))
                 .withMessages(messages)
-                .pipelined(bean.isPipelined());
+                .annotated(bean.isPipelined(), bean.hasKindAnnotation());
     }
 
     /** Spring itself depends on the API of observations, but not on that of traces. */

@@ -10,9 +10,8 @@ import static dev.dispatch.engine.model.value.WaitReason.SCHEDULE;
 
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Envelope;
-import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.EntryBuilder;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Mark;

@@ -25,6 +25,7 @@ import dev.dispatch.engine.store.tables.FormerFileCheck;
 import dev.dispatch.engine.store.tables.InstanceTable;
 import dev.dispatch.engine.store.tables.KeyLookups;
 import dev.dispatch.engine.store.tables.KeyTable;
+import dev.dispatch.engine.store.tables.KindTable;
 import dev.dispatch.engine.store.tables.PauseTable;
 import dev.dispatch.engine.store.tables.RouterCheck;
 import dev.dispatch.engine.store.tables.StoreConnections;
@@ -107,12 +108,13 @@ public final class WorkerStore {
     /**
      * Opens the configured store; empty if there is none. A database that does not answer is tried again later.
      *
+     * @param kinds by name; the start is refused if they show that the application or a bean was renamed
      * @param application the beans of the application if its database is the store; else null
      * @param workerImport runs before the first load; null if the program imports nothing
      */
     public static Optional<WorkerStore> open(
             DispatchProperties properties,
-            Set<String> kinds,
+            Map<String, KindTable.Declaration> kinds,
             @Nullable ListableBeanFactory application,
             @Nullable WorkerImport<?> workerImport,
             TaskFailures failures) {
@@ -135,12 +137,12 @@ public final class WorkerStore {
         } else {
             StoreLocation location = StoreLocation.of(properties).orElseThrow();
             if (location.file() != null && settings.file() == null) {
-                FormerFileCheck.run(location.file(), cluster, kinds);
+                FormerFileCheck.run(location.file(), cluster, kinds.keySet());
             }
             connections = StoreConnections.to(location, settings, WorkerSchema.names(cluster));
         }
-        WorkerTable table = new WorkerTable(
-                new WorkerSchema(connections.saves(), settings.initializeSchema()), cluster, workerImport);
+        WorkerSchema schema = new WorkerSchema(connections.saves(), settings.initializeSchema());
+        WorkerTable table = new WorkerTable(schema, new KindTable(cluster, kinds), workerImport);
         StoreStatus status = new StoreStatus(failures.meters(), settings.acknowledge(), System::nanoTime);
         failures.meters()
                 .gauge(

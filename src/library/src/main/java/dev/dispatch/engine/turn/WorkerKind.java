@@ -38,6 +38,7 @@ import org.slf4j.LoggerFactory;
  * @param worker supplies the bean lazily, because the bean may inject {@link Workers} itself
  * @param messages null unless the bean is a {@link Receiver}
  * @param isPipelined whether the bean is {@link Pipelined}
+ * @param isNamedAfterBean whether the bean lacks {@code @Kind}, so that renaming the bean renames the kind
  * @param jobs null unless the workers are recurring jobs
  */
 public record WorkerKind<S>(
@@ -48,6 +49,7 @@ public record WorkerKind<S>(
         TurnObserver observer,
         @Nullable MessageCodec messages,
         boolean isPipelined,
+        boolean isNamedAfterBean,
         @Nullable Jobs jobs) {
     /** In code points. */
     private static final int MAX_KEY_LENGTH = 255;
@@ -66,7 +68,7 @@ public record WorkerKind<S>(
             StateCodec<S> codec,
             WorkerSettings settings,
             TurnObserver observer) {
-        this(name, worker, codec, settings, observer, null, false, null);
+        this(name, worker, codec, settings, observer, null, false, false, null);
     }
 
     /** Creates a kind without observations and traces. */
@@ -80,15 +82,16 @@ public record WorkerKind<S>(
     }
 
     public WorkerKind<S> withMessages(@Nullable MessageCodec received) {
-        return new WorkerKind<>(name, worker, codec, settings, observer, received, isPipelined, jobs);
+        return new WorkerKind<>(name, worker, codec, settings, observer, received, isPipelined, isNamedAfterBean, jobs);
     }
 
-    public WorkerKind<S> pipelined(boolean pipelined) {
-        return new WorkerKind<>(name, worker, codec, settings, observer, messages, pipelined, jobs);
+    /** This kind, for a bean that has or lacks {@link Pipelined} and {@code @Kind}. */
+    public WorkerKind<S> annotated(boolean pipelined, boolean hasKind) {
+        return new WorkerKind<>(name, worker, codec, settings, observer, messages, pipelined, !hasKind, jobs);
     }
 
     public WorkerKind<S> withSettings(WorkerSettings changed) {
-        return new WorkerKind<>(name, worker, codec, changed, observer, messages, isPipelined, jobs);
+        return new WorkerKind<>(name, worker, codec, changed, observer, messages, isPipelined, isNamedAfterBean, jobs);
     }
 
     public WorkerKind<S> asRecurring(Map<String, WorkerSettings> knownJobs, long startedAt) {
@@ -100,6 +103,7 @@ public record WorkerKind<S>(
                 observer,
                 messages,
                 isPipelined,
+                isNamedAfterBean,
                 new Jobs(Map.copyOf(knownJobs), startedAt));
     }
 

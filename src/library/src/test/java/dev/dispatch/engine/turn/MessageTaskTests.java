@@ -15,7 +15,6 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.model.schedule.WallClock;
 import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.NewWorker;

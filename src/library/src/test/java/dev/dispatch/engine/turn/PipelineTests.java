@@ -47,7 +47,7 @@ class PipelineTests {
     private final StringBuilder received = new StringBuilder();
 
     PipelineTests() {
-        loop.variant = kind -> kind.pipelined(true);
+        loop.variant = kind -> kind.annotated(true, true);
         loop.threads = threads::add;
         loop.onMessage = turn -> {
             Character letter = Objects.requireNonNull(letterById.get(turn.id()));
@@ -110,7 +110,7 @@ class PipelineTests {
     @ParameterizedTest
     @CsvSource({"false, limit, 256", "true, rate, 1000"})
     void messagesRunOneByOneWithoutTheAnnotationOrWithARate(boolean isPipelined, String setting, String value) {
-        loop.variant = kind -> kind.pipelined(isPipelined);
+        loop.variant = kind -> kind.annotated(isPipelined, true);
         loop.settings.put(setting, value);
         send("abc");
 

@@ -189,22 +189,6 @@ class OneClusterTests {
     }
 
     @Test
-    void clusterOfAnotherNameWaitsUntilTheFirstHasStopped(CapturedOutput output) {
-        String url = TestDatabase.SQLITE.create(folder);
-        ConfigurableApplicationContext first = start(url);
-        items(first).enlist("Ada", ASLEEP);
-
-        CompletableFuture<ConfigurableApplicationContext> renamed = startBeside(url, "--dispatch.cluster.name=renamed");
-        await().atMost(START)
-                .until(() -> output.getAll()
-                        .matches("(?s).*the cluster shop at .* keeps the same kinds of workers in this store.*"));
-        assertThat(renamed).isNotDone();
-        first.close();
-
-        assertThat(items(renamed.join()).enlist("Ada", ASLEEP)).isFalse();
-    }
-
-    @Test
     void instanceWithAnotherStoreOrACopyIsRefused() {
         String url = TestDatabase.SQLITE.create(folder);
         int port = FreePorts.first();

@@ -222,7 +222,7 @@ class StoreGuardTests {
         StoreInternals.createTablesWithWorker(url, "Ada");
         sql().execute("UPDATE dispatch_history SET version = '99' WHERE version = '2'");
 
-        assertRefused(file + " was written by a newer version of Dispatch (schema 99, this one knows 3)");
+        assertRefused(file + " was written by a newer version of Dispatch (schema 99, this one knows 4)");
     }
 
     private void assertRefused(String line) {

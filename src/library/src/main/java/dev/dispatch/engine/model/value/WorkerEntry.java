@@ -5,7 +5,6 @@ import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;

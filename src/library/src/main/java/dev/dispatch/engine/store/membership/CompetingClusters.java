@@ -4,6 +4,7 @@ import dev.dispatch.engine.store.tables.InstanceTable;
 import dev.dispatch.engine.store.tables.InstanceTable.ClusterRow;
 import dev.dispatch.engine.store.tables.InstanceTable.InstanceRow;
 import dev.dispatch.engine.store.tables.MemberList;
+import dev.dispatch.settings.StartRefusedException;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -35,6 +36,15 @@ record CompetingClusters(Map<String, ClusterRow> clusters, List<InstanceRow> row
                 .filter(row -> !dead.contains(row.process()))
                 .filter(row -> isListed(row) || (rows.indexOf(row) < rows.indexOf(self) && hasAny(row, unclaimed)))
                 .toList();
+    }
+
+    /** Refuses a new instance if a competitor runs. It only waits for a competitor that stops, or may have crashed. */
+    static void refuseStartIfOneRuns(MembershipSnapshot read) {
+        for (InstanceRow other : read.competitors()) {
+            if (!read.list().contains(read.self()) && read.wasSeenAlive(other.process()) && !other.isStopping()) {
+                throw new StartRefusedException("Dispatch cannot start: " + DenialMessages.competition(read, other));
+            }
+        }
     }
 
     /**

@@ -4,6 +4,8 @@ import dev.dispatch.engine.store.tables.HeartbeatTimes;
 import dev.dispatch.engine.store.tables.InstanceTable.InstanceRow;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -32,12 +34,20 @@ record DenialMessages(boolean usesDatabaseDiscovery) {
     String explain(ClusterSide side, boolean hasActed) {
         MembershipSnapshot snapshot = side.snapshot();
         if (!snapshot.competitors().isEmpty() && !snapshot.list().contains(snapshot.self())) {
-            InstanceRow competitor = snapshot.competitors().get(0);
-            return EFFECT
-                    + "the cluster %s at %s keeps the same kinds of workers in this store. Stop that cluster, or give each its own store. If they share only the kind of their jobs, set dispatch.recurring-kind"
-                            .formatted(competitor.identity().cluster(), competitor);
+            return EFFECT + competition(snapshot, snapshot.competitors().getFirst());
         }
         return EFFECT + (side.hasHalf() ? explainWait(side) : explainMissing(side, hasActed));
+    }
+
+    static String competition(MembershipSnapshot snapshot, InstanceRow competitor) {
+        Set<String> common = new TreeSet<>(competitor.identity().kinds());
+        common.retainAll(Objects.requireNonNull(snapshot.rows().get(snapshot.self()))
+                .identity()
+                .kinds());
+        return ("the cluster %1$s at %2$s keeps the same kinds of workers in this store: %3$s. If that is another application,"
+                        + " set dispatch.recurring-kind for @Recurring jobs, or another @Kind for a Worker bean."
+                        + " If it is this application, set dispatch.cluster.name=%1$s, or stop that cluster first")
+                .formatted(competitor.identity().cluster(), competitor, String.join(", ", common));
     }
 
     private static String explainWait(ClusterSide side) {

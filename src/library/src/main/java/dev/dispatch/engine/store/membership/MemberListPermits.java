@@ -141,15 +141,20 @@ public final class MemberListPermits implements PermitSource {
      * Whether a starting instance has its permit. Its wait must end, or it would take all workers at the next restart
      * of the instances that keep it out, and lock those out in turn.
      *
-     * @throws StartRefusedException if it has been kept out for too long
+     * @throws StartRefusedException if it has been kept out for too long, or if another cluster runs one of its kinds
      */
     boolean admitsStart() {
+        latestSnapshot().ifPresent(CompetingClusters::refuseStartIfOneRuns);
         Permit permit = permit();
         if (permit.isDenied() && isKeptOut()) {
             throw new StartRefusedException(
                     "The start ends after %d minutes. %s".formatted(MAX_START_WAIT.toMinutes(), permit.reason()));
         }
         return permit.isGranted();
+    }
+
+    private synchronized Optional<MembershipSnapshot> latestSnapshot() {
+        return Optional.ofNullable(snapshot);
     }
 
     private synchronized boolean isKeptOut() {

@@ -218,7 +218,7 @@ public final class MembershipService implements InstanceDirectory {
      * Waits until this instance may act, and returns false after the timeout. It does not wait for a database that has
      * never answered, so that the application can start during an outage.
      *
-     * @throws StartRefusedException if living instances have kept this one out for some minutes
+     * @throws StartRefusedException if living instances keep this one out, or run its kinds in another cluster
      */
     public boolean awaitPermit(Duration timeout) {
         MemberListPermits started = Objects.requireNonNull(permits);

@@ -70,9 +70,12 @@ public final class WorkerSchema {
     /** Only MySQL and MariaDB limit the length of a name. This script is missing while {@link #hasShortNames}. */
     private static final Script LONG_NAMES = new Script("long_names", List.of(), List.of());
 
+    private static final Script KINDS = new Script("kinds", List.of("dispatch_kinds"), List.of());
+
     /** All tables but the history. */
-    public static final List<String> TABLES =
-            Stream.concat(FIRST_TABLES.stream(), FENCED_SAVES.tables().stream()).toList();
+    public static final List<String> TABLES = Stream.of(WORKERS, FENCED_SAVES, KINDS)
+            .flatMap(script -> script.tables().stream())
+            .toList();
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
@@ -207,9 +210,9 @@ public final class WorkerSchema {
     /** Add a new script at the end of each list. */
     private List<Script> scripts() {
         return switch (database.dialect().name) {
-            case "mysql", "mariadb" -> List.of(WORKERS, FENCED_SAVES, LONG_NAMES);
-            case "h2" -> List.of(WORKERS, FENCED_SAVES);
-            default -> List.of(ONLY_WORKERS, SCHEDULES, FENCED_SAVES);
+            case "mysql", "mariadb" -> List.of(WORKERS, FENCED_SAVES, LONG_NAMES, KINDS);
+            case "h2" -> List.of(WORKERS, FENCED_SAVES, KINDS);
+            default -> List.of(ONLY_WORKERS, SCHEDULES, FENCED_SAVES, KINDS);
         };
     }
 

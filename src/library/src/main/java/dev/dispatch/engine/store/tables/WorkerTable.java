@@ -22,8 +22,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The tables of workers and their mail, as the save loop uses them. {@link WorkerRowLoader} loads rosters, and
@@ -34,19 +32,15 @@ public class WorkerTable implements FencedTable {
     private static final Duration CLEANUP_TIMEOUT = CallTimes.SILENCE.plusMillis(500);
 
     private static final int BATCH_ROWS = 5_000;
-    private static final Logger log = LoggerFactory.getLogger(WorkerTable.class);
 
     private final Database database;
-    private final String cluster;
+    private final KindTable kinds;
     private final WorkerSchema schema;
     private final WorkerQueries queries;
     private final WorkerRowLoader pages;
     private final EmbeddedDatabaseCommits embedded;
     private final EndedWorkerCleanup cleanup;
     private final @Nullable WorkerImport<?> workerImport;
-
-    /** The kinds of this application. Null once the table has been checked for workers of other kinds. */
-    private @Nullable Set<String> kindsToCheck;
 
     private boolean wasOpened;
 
@@ -55,14 +49,14 @@ public class WorkerTable implements FencedTable {
 
     /** Does not connect. */
     public WorkerTable(WorkerSchema schema, String cluster) {
-        this(schema, cluster, null);
+        this(schema, new KindTable(cluster, Map.of()), null);
     }
 
     /** Does not connect. Each {@link #open} runs the import if it is due. */
-    public WorkerTable(WorkerSchema schema, String cluster, @Nullable WorkerImport<?> workerImport) {
+    public WorkerTable(WorkerSchema schema, KindTable kinds, @Nullable WorkerImport<?> workerImport) {
         this.workerImport = workerImport;
         this.database = schema.database();
-        this.cluster = cluster;
+        this.kinds = kinds;
         this.schema = schema;
         this.queries = new WorkerQueries(database);
         this.pages = new WorkerRowLoader(database);
@@ -90,18 +84,15 @@ public class WorkerTable implements FencedTable {
         }
         if (!wasOpened) {
             schema.requireAccess();
+            kinds.register(database);
             embedded.sync();
             EmbeddedDatabaseCheck.warnOfJournalMode(database);
         }
         wasOpened = true;
     }
 
-    /**
-     * Sets the kinds of this application, with the retention of their ended workers. A cleanup warns once of other
-     * kinds.
-     */
+    /** Sets the kinds of this application, with the retention of their ended workers. */
     public void setKinds(Map<String, Duration> keepEnded) {
-        kindsToCheck = keepEnded.keySet();
         cleanup.setRetention(keepEnded, EndedWorkerCleanup.MAX_KEPT);
     }
 
@@ -112,26 +103,11 @@ public class WorkerTable implements FencedTable {
 
     @Override
     public List<Cleanup> cleanups() {
-        return List.of((loaded, rows, now) -> warnOfOtherKinds(), cleanup, new ExpiredKeyCleanup(this::forCleanup));
+        return List.of(cleanup, new ExpiredKeyCleanup(this::forCleanup));
     }
 
     private Database forCleanup() {
         return database.withStrictTimeout(CLEANUP_TIMEOUT);
-    }
-
-    private boolean warnOfOtherKinds() {
-        Set<String> known = kindsToCheck;
-        kindsToCheck = null;
-        if (known != null) {
-            new WorkerQueries(forCleanup())
-                    .kinds().stream()
-                            .filter(kind -> !known.contains(kind))
-                            .forEach(kind -> log.warn(
-                                    "{} has workers of {}, but this application has no such Worker bean; they wait",
-                                    database.place,
-                                    kind));
-        }
-        return false;
     }
 
     /** Each kind has a roster with the key 0, and one instance owns all of those. */
@@ -164,7 +140,7 @@ public class WorkerTable implements FencedTable {
     @Override
     public Outcome commit(long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now) {
         Map<RosterId, Mark> isolated = isolatedMarks;
-        SaveTransaction commit = new SaveTransaction(database, cluster, epoch, now);
+        SaveTransaction commit = new SaveTransaction(database, kinds.cluster(), epoch, now);
         for (Map.Entry<RosterId, RosterCheckpoint> roster : new TreeMap<>(checkpoints).entrySet()) {
             RosterCheckpoint checkpoint = roster.getValue();
             if (isolated == null) {

@@ -230,15 +230,15 @@ class ApplicationDatabaseTests {
 
     @ParameterizedTest
     @DatabaseSource({
-        "POSTGRESQL | 1 | %1$s/V2__schedules_and_exact_states.sql and %1$s/V3__fenced_saves.sql",
-        "SQLITE | 1 | %1$s/V2__schedules_and_exact_states.sql and %1$s/V3__fenced_saves.sql",
-        "POSTGRESQL | 2 | %s/V3__fenced_saves.sql",
-        "SQLITE | 2 | %s/V3__fenced_saves.sql",
-        "MYSQL | 1 | %1$s/V2__fenced_saves.sql and %1$s/V3__long_names.sql",
-        "MYSQL | 2 | %s/V3__long_names.sql",
-        "MARIADB | 1 | %1$s/V2__fenced_saves.sql and %1$s/V3__long_names.sql",
-        "MARIADB | 2 | %s/V3__long_names.sql",
-        "H2 | 1 | %s/V2__fenced_saves.sql"
+        "POSTGRESQL | 1 | %1$s/V2__schedules_and_exact_states.sql and %1$s/V3__fenced_saves.sql and %1$s/V4__kinds.sql",
+        "SQLITE | 1 | %1$s/V2__schedules_and_exact_states.sql and %1$s/V3__fenced_saves.sql and %1$s/V4__kinds.sql",
+        "POSTGRESQL | 3 | %s/V4__kinds.sql",
+        "SQLITE | 3 | %s/V4__kinds.sql",
+        "MYSQL | 1 | %1$s/V2__fenced_saves.sql and %1$s/V3__long_names.sql and %1$s/V4__kinds.sql",
+        "MYSQL | 2 | %1$s/V3__long_names.sql and %1$s/V4__kinds.sql",
+        "MARIADB | 1 | %1$s/V2__fenced_saves.sql and %1$s/V3__long_names.sql and %1$s/V4__kinds.sql",
+        "MARIADB | 3 | %s/V4__kinds.sql",
+        "H2 | 1 | %1$s/V2__fenced_saves.sql and %1$s/V3__kinds.sql"
     })
     void outdatedTablesWithoutAHistoryAreRefusedOrUpgraded(TestDatabase database, int version, String missing)
             throws IOException {
@@ -272,7 +272,7 @@ class ApplicationDatabaseTests {
                             failure(true, new WorkerTable(schema, "shop")::open),
                             failure(true, () -> new InstanceTable(schema).beat(self, null)),
                             failure(true, table(clerk)::open)))
-                    .allMatch(refusal -> refusal.contains("; run " + database.scripts + "/V3__long_names.sql, which"));
+                    .allMatch(refusal -> refusal.contains("; run " + database.scripts + "/V3__long_names.sql"));
 
             stores.opened(pool);
             tableThatRunsNoScripts(clerk).open();
@@ -330,6 +330,7 @@ class ApplicationDatabaseTests {
         if (teamRunsScripts) {
             runScripts(database, url, "V2__*.sql");
             runScripts(database, url, "V3__*.sql");
+            runScripts(database, url, "V4__*.sql");
         }
         WorkerTable table = teamRunsScripts ? tableThatRunsNoScripts(stores.pool(url)) : table(stores.pool(url));
 

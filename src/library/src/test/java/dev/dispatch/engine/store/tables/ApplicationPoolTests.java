@@ -34,7 +34,6 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -206,7 +205,7 @@ class ApplicationPoolTests {
                                         "dispatch.store.url=" + url,
                                         "dispatch.store.username=" + PostgresqlServer.USER,
                                         "dispatch.store.password=" + PostgresqlServer.PASSWORD),
-                        Set.of(),
+                        Map.of(),
                         isApplication ? new StaticListableBeanFactory(Map.of("pool", pool)) : null,
                         null,
                         new TaskFailures(Meters.NONE))
@@ -390,7 +389,7 @@ class ApplicationPoolTests {
         if (database == TestDatabase.POSTGRESQL || database == TestDatabase.SQLITE) {
             assertThat(new JdbcTemplate(connect(url))
                             .queryForList("SELECT version FROM dispatch_history", String.class))
-                    .containsExactly("1", "2", "3");
+                    .containsExactly("1", "2", "3", "4");
         }
     }
 }

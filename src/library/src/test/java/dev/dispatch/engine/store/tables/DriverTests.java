@@ -20,7 +20,6 @@ import java.sql.Driver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TimeZone;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,7 +61,7 @@ class DriverTests {
                     "dispatch.store.username=" + PostgresqlServer.USER,
                     "dispatch.store.password=" + PostgresqlServer.PASSWORD);
             try {
-                WorkerStore.open(settings, Set.of(), isOwn ? beans : null, null, new TaskFailures(Meters.NONE))
+                WorkerStore.open(settings, Map.of(), isOwn ? beans : null, null, new TaskFailures(Meters.NONE))
                         .orElseThrow()
                         .stop();
                 return "opened";

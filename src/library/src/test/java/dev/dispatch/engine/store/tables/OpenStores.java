@@ -10,7 +10,6 @@ import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.TestSettings;
 import java.util.Map;
-import java.util.Set;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -44,7 +43,7 @@ public final class OpenStores extends DispatchExtension {
     }
 
     WorkerStore store(DispatchProperties settings, @Nullable ListableBeanFactory application) {
-        WorkerStore store = WorkerStore.open(settings, Set.of(), application, null, new TaskFailures(Meters.NONE))
+        WorkerStore store = WorkerStore.open(settings, Map.of(), application, null, new TaskFailures(Meters.NONE))
                 .orElseThrow();
         closeLater(store::close);
         return store;

@@ -63,7 +63,7 @@ class SchemaTests {
         JdbcTemplate sql = new JdbcTemplate(source);
         assertThat(sql.queryForList("SELECT * FROM dispatch_marks")).isEmpty();
         assertThat(sql.queryForList("SELECT version FROM dispatch_history ORDER BY installed_rank", String.class))
-                .containsExactly("0", "1", "2", "3");
+                .containsExactly("0", "1", "2", "3", "4");
     }
 
     @Test
