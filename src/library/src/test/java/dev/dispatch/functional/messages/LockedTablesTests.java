@@ -32,7 +32,7 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 @Slow
 class LockedTablesTests {
     private static final String BLOCKED_LOOKUPS =
-            "SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock' AND query LIKE '%SELECT digest, kind, expires_at%'";
+            "SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock' AND query LIKE '%SELECT digest, kind, name%'";
 
     @RegisterExtension
     final DispatchExtension dispatch = new DispatchExtension();
