@@ -50,6 +50,7 @@ import dev.dispatch.engine.store.tables.WorkerImport;
 import dev.dispatch.engine.time.TaskThread;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.TurnLoop;
+import dev.dispatch.engine.turn.TurnPhases;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.pool.ApplicationPool;
 import dev.dispatch.engine.turn.pool.PoolGate;
@@ -589,7 +590,7 @@ public final class Engine implements AopInfrastructureBean {
             // Spring resumes the paused context of a test. Other tests may have changed jobs and schedules meanwhile
             startBackground();
             enlistJobs();
-            ownLoops().forEach(TurnLoop::cancelStop);
+            ownPhases().forEach(TurnPhases::cancelStop);
             takeTurns();
         } else if (reportsReadiness) {
             var _ = background().schedule(this::onReadinessTimeout, READINESS_TIMEOUT);
@@ -651,7 +652,7 @@ public final class Engine implements AopInfrastructureBean {
      */
     public void announceStop() {
         membership.ifPresent(MembershipService::announceStop);
-        ownLoops().forEach(TurnLoop::announceStop);
+        ownPhases().forEach(TurnPhases::announceStop);
     }
 
     /**
@@ -662,11 +663,11 @@ public final class Engine implements AopInfrastructureBean {
         ShutdownShield.stop(() -> {
             mayTakeTurns = false;
             stopBackground();
-            ownLoops().forEach(TurnLoop::beginStop);
+            ownPhases().forEach(TurnPhases::beginStop);
             handOverRosters();
-            ownLoops().forEach(TurnLoop::endTurns);
+            ownPhases().forEach(TurnPhases::endTurns);
             awaitRunningTurns();
-            ownLoops().forEach(TurnLoop::answerCallsOnly);
+            ownPhases().forEach(TurnPhases::answerCallsOnly);
         });
     }
 
@@ -703,7 +704,7 @@ public final class Engine implements AopInfrastructureBean {
                 "Interrupting any turns that still run; {} gives them up to {} s",
                 EngineSettings.STOP_TIMEOUT,
                 timeout.toSeconds());
-        ownLoops().forEach(TurnLoop::interruptTurns);
+        ownPhases().forEach(TurnPhases::interruptTurns);
         if (!await(this::haveTurnsEnded, INTERRUPT_TIMEOUT, () -> true)) {
             log.warn("Some turns have not ended, or their results are not delivered; other instances repeat them");
         }
@@ -721,9 +722,9 @@ public final class Engine implements AopInfrastructureBean {
         isRunning = false;
         stopBackground();
         // Spring has waited for the callers of the messages that still run, so those messages get little time
-        ownLoops().forEach(TurnLoop::endTurns);
+        ownPhases().forEach(TurnPhases::endTurns);
         if (!await(this::haveTurnsEnded, INTERRUPT_TIMEOUT, gate()::isOpen)) {
-            ownLoops().forEach(TurnLoop::interruptTurns);
+            ownPhases().forEach(TurnPhases::interruptTurns);
         }
         if (settings.isCallerOnly()) {
             store.ifPresent(WorkerStore::abort); // it holds no rosters, so it has nothing to save
@@ -772,7 +773,7 @@ public final class Engine implements AopInfrastructureBean {
     }
 
     private boolean haveTurnsEnded() {
-        return ownLoops().allMatch(TurnLoop::haveTurnsEnded);
+        return ownPhases().allMatch(TurnPhases::haveTurnsEnded);
     }
 
     /** Returns false after the timeout, or as soon as waiting has become useless. */
@@ -827,6 +828,10 @@ public final class Engine implements AopInfrastructureBean {
 
     private Stream<TurnLoop<?>> ownLoops() {
         return runningOwnKinds().map(RunningKind::loop);
+    }
+
+    private Stream<TurnPhases> ownPhases() {
+        return ownLoops().map(TurnLoop::phases);
     }
 
     private boolean isIdle() {

@@ -22,6 +22,7 @@ import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.time.TaskThread;
 import dev.dispatch.engine.turn.TurnLoop;
+import dev.dispatch.engine.turn.TurnStore;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.deploy.NamingStrategyCheck;
 import dev.dispatch.engine.turn.deploy.ScheduleReview;
@@ -133,7 +134,7 @@ public final class RunningKind {
         this.loop = new TurnLoop<>(
                 kind,
                 replicas,
-                store.map(WorkerStore::commitLoop).orElse(null),
+                store.map(present -> turnStore(kind.name(), present)).orElse(TurnStore.NONE),
                 shared.clock(),
                 threads,
                 hasBean() ? shared.calls().gates() : List.of(),
@@ -149,14 +150,17 @@ public final class RunningKind {
                                 errors),
                 metrics,
                 errors,
-                store.map(WorkerStore::keys).orElse(null),
-                store.map(present -> present.reader().outboxLookups()).orElse(null),
                 this::onEvents);
         kind.observer().stackTraces().shareIn(hazelcast.getMap(STACK_TRACE_MAP));
         this.merges = store.isPresent()
                 ? Optional.empty()
                 : Optional.of(new RosterMerges(rosters, shared.failures()).listenTo(hazelcast));
         shared.pauses().subscribe(kind.name(), this::setPause);
+    }
+
+    private static TurnStore turnStore(String kind, WorkerStore store) {
+        return new TurnStore.OfKind(
+                kind, store.commitLoop(), store.keys(), store.reader().outboxLookups());
     }
 
     private static Executor newExecutor(WorkerKind<?> kind) {
@@ -182,13 +186,13 @@ public final class RunningKind {
         rosters.onLoad(loop::noticeChange);
         loop.start();
         if (hasBean()) {
-            loop.answerCallsOnly();
+            loop.phases().answerCallsOnly();
         }
     }
 
     /** Begins to take scheduled turns, and to apply the schedules that a deploy has changed. */
     void takeTurns(TaskThread background) {
-        loop.takeTurns();
+        loop.phases().takeTurns();
         ScheduleReview<?> review = new ScheduleReview<>(client.kind(), client, shared.clock());
         Supplier<List<UUID>> processes = () -> shared.directory().processesWith(name());
         // A review reads all workers. After a join, the turns of the arriving rosters come first
@@ -232,8 +236,8 @@ public final class RunningKind {
     /** Refuses all calls with this message, and interrupts all turns. */
     void abort(String message) {
         client.refuse(message);
-        loop.endTurns();
-        loop.interruptTurns();
+        loop.phases().endTurns();
+        loop.phases().interruptTurns();
     }
 
     /** Runs an action soon if rosters of any instance wait in the store for room. */

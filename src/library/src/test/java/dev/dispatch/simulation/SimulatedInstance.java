@@ -16,6 +16,7 @@ import dev.dispatch.engine.instances.checks.FreezeDetector;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.turn.TurnInternals;
 import dev.dispatch.engine.turn.TurnLoop;
+import dev.dispatch.engine.turn.TurnStore;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.simulation.SimulatedWorkers.State;
 import dev.dispatch.worker.Workers;
@@ -122,12 +123,10 @@ final class SimulatedInstance {
         loop = TurnInternals.newLoop(
                 kind,
                 client,
-                store,
+                store == null ? TurnStore.NONE : new TurnStore.OfKind(kind.name(), store, store, store),
                 clock,
                 thread -> spawn(world.random.nextInt(3), thread),
                 world::handle,
-                store,
-                store,
                 (name, roster, events) -> kindClient.onEvents(roster, events));
         stepping = new SimulatedThread(
                 time, this::after, () -> Math.max(TurnInternals.step(loop), permit().isGranted() ? 0 : POLL_MILLIS));
@@ -268,15 +267,15 @@ final class SimulatedInstance {
         world.log("%s drains", this);
         isLeaving = true;
         member.isDraining = world.random.nextBoolean(); // rosters move before or after the last save
-        loop.beginStop();
+        loop.phases().beginStop();
         if (member.isDraining) {
             var _ = await(DRAIN_MILLIS, () -> member.own().isEmpty());
         }
-        loop.endTurns();
-        if (!await(DRAIN_MILLIS, loop::haveTurnsEnded)) {
-            loop.interruptTurns();
+        loop.phases().endTurns();
+        if (!await(DRAIN_MILLIS, loop.phases()::haveTurnsEnded)) {
+            loop.phases().interruptTurns();
         }
-        hasDrained = await(INTERRUPTION_MILLIS, loop::haveTurnsEnded) && !permit().isDenied();
+        hasDrained = await(INTERRUPTION_MILLIS, loop.phases()::haveTurnsEnded) && !permit().isDenied();
         world.turns.drained(this);
         refusesCalls = true;
         time.sleepUntil(() -> responds() && runningCalls == 0);

@@ -1,7 +1,5 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.cluster.protocol.Committer;
-import dev.dispatch.engine.model.mailbox.StoredOutbox;
 import dev.dispatch.engine.model.value.Cutoff;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.concurrent.CompletableFuture;
@@ -12,33 +10,32 @@ final class OutboxCheck {
     private static final long MIN_DELAY_MILLIS = 10;
     private static final long MAX_DELAY_MILLIS = 1_000;
 
-    private final Committer committer;
+    private final TurnStore store;
     private final long deadline;
     private final boolean awaitsStore;
     private final CompletableFuture<Long> oldestRowAt;
 
-    private OutboxCheck(WorkerKind<?> kind, WorkerSnapshot worker, StoredOutbox outbox, Committer committer) {
-        this.committer = committer;
+    private OutboxCheck(WorkerKind<?> kind, WorkerSnapshot worker, TurnStore store) {
+        this.store = store;
         this.deadline = worker.nextTurnAt();
         this.awaitsStore = kind.settings().awaitStore();
-        this.oldestRowAt = committer.outage() == null
-                ? outbox.oldestRowAt(kind.name(), worker.name())
+        this.oldestRowAt = store.isAnswering()
+                ? store.oldestRowAt(worker.name())
                 : CompletableFuture.failedFuture(new IllegalStateException("The store is away"));
     }
 
     /** Begins the check for a worker that was just handed out. Returns null if its attempt needs none. */
-    static @Nullable OutboxCheck begin(
-            WorkerKind<?> kind, WorkerSnapshot worker, StoredOutbox outbox, Committer committer) {
+    static @Nullable OutboxCheck begin(WorkerKind<?> kind, WorkerSnapshot worker, TurnStore store) {
         // A worker that polls with turn.next has no deadline to miss, so it is spared a lookup for each turn
         boolean mayHaveDeadline = kind.receives() || Cutoff.isAtItsTime(worker);
-        return mayHaveDeadline && !worker.entry().isReceiving() && Cutoff.isNextTurnOf(worker)
-                ? new OutboxCheck(kind, worker, outbox, committer)
+        return store.exists() && mayHaveDeadline && !worker.entry().isReceiving() && Cutoff.isNextTurnOf(worker)
+                ? new OutboxCheck(kind, worker, store)
                 : null;
     }
 
     /** Whether the store has answered, or is not worth waiting for. */
     boolean isOver() {
-        if (!oldestRowAt.isDone() && committer.outage() != null) {
+        if (!oldestRowAt.isDone() && !store.isAnswering()) {
             oldestRowAt.cancel(false);
         }
         return oldestRowAt.isDone();

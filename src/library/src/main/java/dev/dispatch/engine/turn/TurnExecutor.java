@@ -1,6 +1,5 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.turn.limits.HeapThrottle;
 import dev.dispatch.engine.turn.limits.RateLimit;
 import dev.dispatch.engine.turn.pool.PoolLimit;
@@ -158,13 +157,13 @@ final class TurnExecutor {
      * Requests the save of a roster, and holds these turns back until the store has the mark with this number. The
      * store then knows that the turns begin. If one of them crashes all instances, the next load counts that crash.
      */
-    void submitAfterSave(List<? extends RunningTurn<?>> turns, int roster, long number, Committer committer) {
+    void submitAfterSave(List<? extends RunningTurn<?>> turns, int roster, long number, TurnStore store) {
         long start = nanoTime.getAsLong();
-        committer.requestSave(kind.name(), roster);
+        store.requestSave(roster);
         held.add(new HeldTurns(
                 turns,
-                () -> committer.savedNumber(kind.name(), roster) >= number
-                        || committer.outage() != null
+                () -> store.hasSaved(roster, number)
+                        || !store.isAnswering()
                         || nanoTime.getAsLong() - start > MAX_SAVE_WAIT_NANOS));
     }
 
@@ -294,7 +293,7 @@ final class TurnExecutor {
     }
 
     /** Must be called after all queued turns were cancelled, so that they use up no slots of the rate. */
-    void dropCancelled() {
+    private void dropCancelled() {
         if (rate != null) {
             rate.clear();
         }
@@ -400,5 +399,16 @@ final class TurnExecutor {
                 ReflectionUtils.invokeMethod(clearUser, null);
             }
         }
+    }
+
+    /** Gives back the turns that have not begun. */
+    void cancelQueued() {
+        links.forEach(RosterLink::cancelQueued);
+        dropCancelled();
+    }
+
+    void interrupt(String reason) {
+        cancelQueued();
+        links.forEach(link -> link.interrupt(reason));
     }
 }

@@ -3,14 +3,11 @@ package dev.dispatch.engine.turn;
 import dev.dispatch.engine.cluster.Delay;
 import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.cluster.ReplicatingClient;
-import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.member.transport.BatchScope;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.mailbox.Envelope;
-import dev.dispatch.engine.model.mailbox.StoredKeys;
-import dev.dispatch.engine.model.mailbox.StoredOutbox;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.roster.Sender;
 import dev.dispatch.engine.model.value.Exchange;
@@ -73,7 +70,7 @@ import org.springframework.util.ErrorHandler;
  *
  * <p>A failover reschedules nothing. The owner's exchanges name the processes of the cluster, and the roster ends the
  * attempts of all others, so their turns are due again; see {@link #checkMembers}. A graceful stop moves the loop
- * through its {@linkplain Phase phases}.
+ * through its {@link TurnPhases}.
  *
  * <p>One thread runs all {@linkplain #step steps}, so the fields need no lock. Any thread may call the other methods
  * that are not private, because they pass their work to that thread. Durations use {@code Math.abs}, because the wall
@@ -91,61 +88,11 @@ public final class TurnLoop<S> {
     /** The interval at which timeouts are enforced and metrics are updated. */
     private static final long MONITOR_MILLIS = 1_000;
 
-    /** A shorter wait is normal for a busy kind, and is no {@link Delay}. */
-    private static final long MIN_DELAY_MILLIS = 1_000;
-
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
-
-    /**
-     * Where the loop is in its life.
-     *
-     * <pre>{@code
-     * NEW --> CALLS_ONLY --> RUNNING --> HANDOVER --> ENDING --> INTERRUPTED --> LAST_CALLS
-     *             ^                                     |
-     *             +-------------------------------------+
-     * }</pre>
-     *
-     * <p>The diagram shows the common transitions. A stop reaches {@link #ENDING} twice: first for the turns, and then
-     * for the calls of the last web requests.
-     */
-    private enum Phase {
-        /** The loop maintains its rosters, but runs nothing. A kind whose bean is missing here stays in this phase. */
-        NEW,
-        /** The application starts or stops. The loop handles only the mailboxes in which a {@code call} waits. */
-        CALLS_ONLY,
-        RUNNING,
-        /** The application has begun to stop, and turns go on while the rosters move away. */
-        HANDOVER,
-        /** No attempt begins. The running ones go on, and their results are still delivered. */
-        ENDING,
-        /** Like {@link #ENDING}, but the time for the running attempts is up. */
-        INTERRUPTED,
-        /** Like {@link #CALLS_ONLY}, but the stop may still make an attempt fail. */
-        LAST_CALLS;
-
-        boolean beginsAttempts() {
-            return this != NEW && !isEnding();
-        }
-
-        boolean takesScheduledTurns() {
-            return this == RUNNING || this == HANDOVER;
-        }
-
-        boolean isEnding() {
-            return this == ENDING || this == INTERRUPTED;
-        }
-
-        /** Whether an attempt may fail only because its instance stops. Such a failure does not count. */
-        boolean excusesFailures() {
-            return this == HANDOVER || this == LAST_CALLS || isEnding();
-        }
-    }
 
     private final WorkerKind<S> kind;
     private final ReplicatingClient client;
-    private final @Nullable Committer committer;
-    private final @Nullable StoredKeys keys;
-    private final @Nullable StoredOutbox outbox;
+    private final TurnStore store;
     private final InstantSource clock;
     private final KindMetrics metrics;
     private final ErrorHandler errors;
@@ -156,11 +103,8 @@ public final class TurnLoop<S> {
     private final ExchangeRounds rounds = new ExchangeRounds();
     private final CallBudget callBudget;
     private final GiveUpLog giveUps;
-
-    private Phase phase = Phase.NEW;
-
-    /** Whether the exchanges say that this process is about to end. A stop can be announced in any phase. */
-    private boolean isStopAnnounced;
+    private final TurnPhases phases;
+    private final DelayReport delays;
 
     /** The fencing token of the next attempt, by which its roster recognizes the result. */
     private long nextToken;
@@ -175,37 +119,26 @@ public final class TurnLoop<S> {
     private Permit permit = Permit.PENDING;
     private boolean isSuspended;
 
-    /** Whether a due turn has waited for a save since the last report. */
-    private boolean hasAwaitedStore;
-
-    /** The same for the report before. A single wait is normal. */
-    private boolean hadAwaitedStore;
-
     private Set<UUID> processes = Set.of();
     private boolean isOutnumbered;
     private long clockOffset;
 
     // Shared with other threads
 
-    private volatile Optional<Delay> delay = Optional.empty();
     private volatile boolean isKindPaused;
     private volatile boolean isIdle;
-    private volatile boolean haveTurnsEnded;
 
     /**
      * Starts nothing yet.
      *
-     * @param committer null without a store
      * @param pools a gate for each connection pool of the application
      * @param freeHeap in bytes
      * @param rate null if the kind has none
-     * @param keys null without a store
-     * @param outbox null without a store
      */
     public TurnLoop(
             WorkerKind<S> kind,
             ReplicatingClient client,
-            @Nullable Committer committer,
+            TurnStore store,
             InstantSource clock,
             Executor threads,
             List<PoolGate> pools,
@@ -213,14 +146,10 @@ public final class TurnLoop<S> {
             @Nullable RateLimit<RunningTurn<?>> rate,
             KindMetrics metrics,
             ErrorHandler errors,
-            @Nullable StoredKeys keys,
-            @Nullable StoredOutbox outbox,
             RosterEventListener listener) {
         this.kind = kind;
         this.client = client;
-        this.committer = committer;
-        this.keys = keys;
-        this.outbox = outbox;
+        this.store = store;
         this.clock = clock;
         this.metrics = metrics;
         this.errors = errors;
@@ -234,6 +163,8 @@ public final class TurnLoop<S> {
         this.executor = new TurnExecutor(kind, threads, poolLimit, heap, rate, links, client.nanoTime(), thread::wake);
         this.callBudget = new CallBudget(kind.settings().rate());
         this.giveUps = new GiveUpLog(kind.name());
+        this.phases = new TurnPhases(thread, links, executor, () -> metrics.resume(clock.millis()));
+        this.delays = new DelayReport(kind.name(), client, links, executor, metrics);
     }
 
     // One step
@@ -243,7 +174,7 @@ public final class TurnLoop<S> {
         if (hasStepFailed) { // the error may have dropped an exchange, or turns on their way to a thread
             links.invalidate();
             links.forEach(RosterLink::resync);
-            cancelQueued();
+            executor.cancelQueued();
         }
         hasStepFailed = true; // stays true if this step throws
         thread.runTasks(); // the answers and announcements of rosters, and the requests of other threads
@@ -264,7 +195,7 @@ public final class TurnLoop<S> {
         monitor(now);
         long sleep = sendDueExchanges(now);
         isIdle = links.isEmpty();
-        haveTurnsEnded = phase.isEnding() && links.areIdle();
+        phases.checkEnd(links::areIdle);
         if (Math.abs(now - activeAt) < 2 * MONITOR_MILLIS) { // a last update of the metrics sees that nothing runs
             sleep = Math.min(sleep, MONITOR_MILLIS - Math.abs(now - monitoredAt));
         }
@@ -281,11 +212,12 @@ public final class TurnLoop<S> {
         // An exchange costs about the same whatever it carries. So a busy kind batches them into rounds, and serves
         // only what was due in the last round. A stopping instance does not wait for rounds
         long nextExtraRoundAt = links.advanceExtraRounds(now);
-        long dueBy = phase.isEnding() ? now : rounds.advance(links.nextExchangeAfter(rounds.lastRoundAt()), now);
+        long dueBy =
+                phases.phase().isEnding() ? now : rounds.advance(links.nextExchangeAfter(rounds.lastRoundAt()), now);
 
         // The loop asks only for the turns that its threads, connection pools and rate allow. A backlog stays in the
         // rosters. No roster gets more than its share of that capacity
-        boolean takesTurns = phase.beginsAttempts() && !isKindPaused && !isSuspended;
+        boolean takesTurns = phases.phase().beginsAttempts() && !isKindPaused && !isSuspended;
         int capacity = takesTurns ? executor.capacity() : 0;
         int share = executor.share();
         if (takesTurns) {
@@ -297,7 +229,7 @@ public final class TurnLoop<S> {
             }
             activeAt = !link.isIdle() || link.hasDueTurns(now) ? now : activeAt;
         }
-        long next = Math.max(links.nextExchangeAfter(dueBy), phase.isEnding() ? now : rounds.nextRoundAt());
+        long next = Math.max(links.nextExchangeAfter(dueBy), phases.phase().isEnding() ? now : rounds.nextRoundAt());
         return Math.min(Math.min(next, nextExtraRoundAt) - now, executor.reserveRate(dueBy, takesTurns));
     }
 
@@ -310,11 +242,12 @@ public final class TurnLoop<S> {
             case IN_MINORITY -> isOutnumbered || isSuspended;
             // Workers that are suspected of crashing instances run one at a time, so the next crash shows the culprit
             case TAKES_SUSPECT -> link.deadlines.hasDueSuspect() && !links.runsSuspect();
-            case AWAITS_STORE -> committer != null && kind.settings().awaitStore();
+            case AWAITS_STORE -> awaitsStore();
             // A turn must not act on a state that a crash can undo. So it waits for the save of the command that has
             // set its state, unless the store is away
-            case AWAITS_COMMANDS -> committer != null && committer.outage() == null;
-            case ONLY_CALLED -> !phase.takesScheduledTurns() && !phase.isEnding();
+            case AWAITS_COMMANDS -> store.isAnswering();
+            case ONLY_CALLED ->
+                !phases.phase().takesScheduledTurns() && !phases.phase().isEnding();
             case RECORDS_ATTEMPTS -> kind.isRecurring();
             case SKIPS_BACKLOG -> skipsBacklog;
         });
@@ -322,11 +255,16 @@ public final class TurnLoop<S> {
         return limit;
     }
 
+    private boolean awaitsStore() {
+        return store.exists() && kind.settings().awaitStore();
+    }
+
     /** Sends the buffered results to a roster, with a request for turns unless that is null. Does not wait. */
     private void send(RosterLink link, Exchange.@Nullable Request request, long now) {
         Instances instances = client.instances();
         Sender here = new Sender(instances.self().id(), Instant.ofEpochMilli(now));
-        Exchange exchange = link.beginExchange(here, instances, request, nextToken, permit.since(), isStopAnnounced);
+        Exchange exchange =
+                link.beginExchange(here, instances, request, nextToken, permit.since(), phases.isStopAnnounced());
         nextToken += (request == null ? 0 : request.limit()) + 1; // reserves a token for each turn that may come
         client.rosters()
                 .exchange(link.key, exchange, watcher(link, exchange.firstToken()))
@@ -344,7 +282,7 @@ public final class TurnLoop<S> {
             return; // a newer exchange has replaced it
         }
         Permit present = client.gate().permit();
-        boolean isLastDelivery = phase.isEnding() && present.isDenied();
+        boolean isLastDelivery = phases.phase().isEnding() && present.isDenied();
         if (!present.isGrantedSince(exchange.epoch()) && !isLastDelivery) {
             retryExchangeLater(link); // an instance was lost, so a backup that lacks this exchange may take over
         } else if (failure != null) {
@@ -367,21 +305,21 @@ public final class TurnLoop<S> {
 
     private void startTurns(RosterLink link, Exchange exchange, Exchange.Answer answer) {
         // A stop, a pause or a move may have come since the request. The next exchange then gives the turns back
-        boolean takesTurns = !phase.isEnding() && !isKindPaused && link.isOwn();
+        boolean takesTurns = !phases.phase().isEnding() && !isKindPaused && link.isOwn();
         List<RunningTurn<S>> turns = takesTurns ? createTurns(link, exchange, answer) : List.of();
         link.completeExchange(exchange, answer, turns, clock.millis());
-        if (answer.recordedAt() != 0 && committer != null) {
+        if (answer.recordedAt() != 0) {
             // The store must first know that these attempts begin: they are runs of jobs, or they follow a crash
-            executor.submitAfterSave(turns, link.key, answer.recordedAt(), committer);
+            executor.submitAfterSave(turns, link.key, answer.recordedAt(), store);
         } else {
             executor.submit(turns);
         }
         if (!answer.isAtHome()) { // the roster has moved away, or is not loaded
             links.invalidate();
         }
-        if (answer.awaitsSave() && kind.settings().awaitStore() && committer != null) {
-            hasAwaitedStore = true;
-            committer.requestSave(kind.name(), link.key);
+        if (answer.awaitsSave() && awaitsStore()) {
+            delays.noteWaitForStore();
+            store.requestSave(link.key);
         }
     }
 
@@ -395,9 +333,7 @@ public final class TurnLoop<S> {
                     kind, link.key, worker, link.attempts.withdrawn, storedKey, clock, client.nanoTime(), null);
             turn.hasSkippedBacklog =
                     exchange.request() != null && exchange.request().skipsBacklog();
-            if (outbox != null && committer != null) {
-                turn.outboxCheck = OutboxCheck.begin(kind, worker, outbox, committer);
-            }
+            turn.outboxCheck = OutboxCheck.begin(kind, worker, store);
             List<Envelope> further = answer.pipelines().get(worker.name());
             if (further != null) {
                 turn.pipeline = createPipeline(link, exchange.firstToken(), further);
@@ -413,11 +349,11 @@ public final class TurnLoop<S> {
             RosterLink link = links.of(turn);
             // During a stop, a turn may fail only because its beans have stopped. The roster then gets the turn back
             // without a result, so the failure uses up no attempt
-            if (!turn.hasFailedUnexpectedly() || !phase.excusesFailures()) {
+            if (!turn.hasFailedUnexpectedly() || !phases.phase().excusesFailures()) {
                 long nextTurnAt = turn.result().next().at();
-                link.addResult(turn, phase.isEnding() ? now : rounds.deliveryDeadline(nextTurnAt, now));
+                link.addResult(turn, phases.phase().isEnding() ? now : rounds.deliveryDeadline(nextTurnAt, now));
                 metrics.countIfFailedCall(turn.message(), turn.result(), turn.control.beganAt(), now);
-            } else if (phase.isEnding()) {
+            } else if (phases.phase().isEnding()) {
                 link.giveBack(turn); // another instance retries at once
             } else {
                 link.giveBackAfterMove(turn);
@@ -457,9 +393,7 @@ public final class TurnLoop<S> {
 
             @Override
             public void needsSave() {
-                if (committer != null) {
-                    committer.requestSave(kind.name(), link.key);
-                }
+                store.requestSave(link.key);
             }
 
             @Override
@@ -493,7 +427,7 @@ public final class TurnLoop<S> {
      */
     private int fetchForCallers(int capacity, int share, long now) {
         List<RosterLink> called = links.called(now);
-        if (called.isEmpty() || !phase.takesScheduledTurns()) {
+        if (called.isEmpty() || !phases.phase().takesScheduledTurns()) {
             return capacity;
         }
         if (capacity == 0 && mayCallExceedCapacity()) {
@@ -530,9 +464,8 @@ public final class TurnLoop<S> {
         }
         giveUps.log(events);
         try {
-            boolean savesSendReplies = committer != null
-                    && committer.outage() == null
-                    && client.properties().store().acknowledge() != Acknowledge.MEMORY;
+            boolean savesSendReplies =
+                    store.isAnswering() && client.properties().store().acknowledge() != Acknowledge.MEMORY;
             listener.on(kind.name(), roster, savesSendReplies ? withoutReplies(events) : events);
         } catch (RuntimeException e) {
             errors.handleError(e); // the turns of the same answer must still begin
@@ -552,10 +485,7 @@ public final class TurnLoop<S> {
      */
     private LongFunction<Optional<UsedKey>> prefetchKey(@Nullable Envelope envelope) {
         String key = envelope == null ? null : envelope.message().key();
-        if (keys == null || envelope == null || key == null) {
-            return _ -> Optional.empty();
-        }
-        return keys.prefetch(kind.name(), envelope.name(), key);
+        return envelope == null || key == null ? _ -> Optional.empty() : store.prefetchKey(envelope.name(), key);
     }
 
     /**
@@ -589,11 +519,11 @@ public final class TurnLoop<S> {
     private boolean checkGate() {
         boolean suspends = client.gate().isSuspended();
         if (suspends && !isSuspended) {
-            interrupt("Interrupted, as its instance was frozen");
+            executor.interrupt("Interrupted, as its instance was frozen");
         }
         Permit present = client.gate().permit();
         if (present.isDenied() && !permit.isDenied()) {
-            interrupt("Interrupted, as its instance was no longer allowed to act");
+            executor.interrupt("Interrupted, as its instance was no longer allowed to act");
         }
         if (suspends != isSuspended || present.since() != permit.since()) {
             links.forEach(RosterLink::resync);
@@ -639,30 +569,19 @@ public final class TurnLoop<S> {
         links.refreshLocally();
         monitor(now);
         boolean canDeliver = client.gate().hasEnoughInstances();
-        if (phase.isEnding() && !permit.isGranted() && canDeliver && !hasExchangeJustFailed(now)) {
+        if (phases.phase().isEnding() && !permit.isGranted() && canDeliver && !hasExchangeJustFailed(now)) {
             links.forEach(link -> {
                 if (link.mustDeliver(now)) {
                     send(link, null, now);
                 }
             });
         }
-        haveTurnsEnded |=
-                phase.isEnding() && permit.isDenied() && (canDeliver ? links.areIdle() : links.turnCount() == 0);
+        phases.checkEnd(() -> phases.haveTurnsEnded()
+                || (permit.isDenied() && (canDeliver ? links.areIdle() : links.turnCount() == 0)));
         return RECHECK_MILLIS;
     }
 
-    /** Gives back the turns that have not begun. */
-    private void cancelQueued() {
-        links.forEach(RosterLink::cancelQueued);
-        executor.dropCancelled();
-    }
-
-    private void interrupt(String reason) {
-        cancelQueued();
-        links.forEach(link -> link.interrupt(reason));
-    }
-
-    // Start and stop, in their order
+    // Start and stop
 
     public void start() {
         thread.start();
@@ -673,79 +592,8 @@ public final class TurnLoop<S> {
         thread.simulate(stepSoon);
     }
 
-    /**
-     * Handles only the mailboxes in which a {@code call} waits. For the time before {@link #takeTurns}, and after the
-     * turns have ended.
-     */
-    public void answerCallsOnly() {
-        thread.execute(() -> {
-            phase = phase == Phase.INTERRUPTED ? Phase.LAST_CALLS : Phase.CALLS_ONLY;
-            haveTurnsEnded = false;
-        });
-    }
-
-    /** Begins to take all turns, when the application is ready. Also follows the restart of a test's context. */
-    public void takeTurns() {
-        thread.execute(() -> {
-            if (!phase.isEnding()) { // an aborted start is final, even if the application then gets ready
-                phase = Phase.RUNNING;
-            }
-            links.forEach(RosterLink::flush); // repeats the turns that failed while the context was stopped
-            links.forEach(RosterLink::resync);
-        });
-    }
-
-    /** Tells the rosters that this process is about to end, so that a kill from now on counts as no crash. */
-    public void announceStop() {
-        thread.execute(() -> {
-            isStopAnnounced = true;
-            links.forEach(RosterLink::syncIfBusy);
-        });
-    }
-
-    /**
-     * Notes that the application has begun to stop. Turns go on while the rosters move to other instances, but may now
-     * fail because their beans have stopped. Such a failure does not count, and the next owner repeats the turn.
-     */
-    public void beginStop() {
-        thread.execute(() -> phase = switch (phase) {
-            case RUNNING -> Phase.HANDOVER;
-            case CALLS_ONLY -> Phase.LAST_CALLS;
-            default -> phase;
-        });
-    }
-
-    /** Begins no more turns. Running turns go on, and their results are still delivered. */
-    public void endTurns() {
-        thread.execute(() -> {
-            if (!phase.isEnding()) {
-                phase = Phase.ENDING;
-            }
-            links.forEach(RosterLink::flush);
-            cancelQueued();
-        });
-    }
-
-    /** Whether, after {@link #endTurns}, all turns have ended, and their rosters have the results. */
-    public boolean haveTurnsEnded() {
-        return haveTurnsEnded;
-    }
-
-    /** Interrupts the turns that still run, because their time is up. Other instances repeat them. */
-    public void interruptTurns() {
-        thread.execute(() -> {
-            phase = Phase.INTERRUPTED;
-            isStopAnnounced = true; // so a turn that ignores its interrupt counts as no crash
-            interrupt("Interrupted, as its instance stopped");
-        });
-    }
-
-    /** Notes that Spring starts the context again, as it does for tests. Must precede the next {@link #takeTurns}. */
-    public void cancelStop() {
-        thread.execute(() -> {
-            isStopAnnounced = false;
-            metrics.resume(clock.millis());
-        });
+    public TurnPhases phases() {
+        return phases;
     }
 
     /** Whether this instance owns no rosters, and has delivered the results of all its turns. */
@@ -771,7 +619,7 @@ public final class TurnLoop<S> {
                     isKindPaused ? "The kind {} is paused; its turns and messages wait" : "The kind {} is resumed",
                     kind.name());
             thread.execute(() -> {
-                cancelQueued();
+                executor.cancelQueued();
                 metrics.resume(clock.millis());
             });
         }
@@ -783,47 +631,13 @@ public final class TurnLoop<S> {
             monitoredAt = now;
             boolean isBacklogged = client.rosters().isBacklogged();
             links.forEach(link -> link.enforceTimeouts(now, isBacklogged));
-            if (isKindPaused) {
-                metrics.resume(now); // turns that wait on purpose are not late
-            }
-            long waitMillis = links.sampleLongestWait(now);
-            String bottleneck = describeBottleneck();
-            metrics.report(executor.busyThreads(), waitMillis, bottleneck, now);
-            delay = findDelay(waitMillis, bottleneck);
+            delays.update(phases.phase().takesScheduledTurns(), isKindPaused, permit, now);
         }
-    }
-
-    /** Says what may delay due turns; null if nothing is known, or if the delay is intended. */
-    private @Nullable String describeBottleneck() {
-        if (!phase.takesScheduledTurns() || permit.isDenied()) {
-            return null;
-        }
-        if (!client.gate().hasEnoughInstances()) {
-            return client.gate().shortage();
-        }
-        String ofExecutor = executor.describeBottleneck();
-        boolean awaitedStore = hadAwaitedStore && hasAwaitedStore;
-        hadAwaitedStore = hasAwaitedStore;
-        hasAwaitedStore = false;
-        return ofExecutor == null && awaitedStore
-                ? "each waits for the store, as dispatch.workers.%s.await-store says".formatted(kind.name())
-                : ofExecutor;
-    }
-
-    private Optional<Delay> findDelay(long backlogMillis, @Nullable String bottleneck) {
-        List<Delay.ConnectionWait> connections = links.connectionWaits();
-        long waitMillis =
-                connections.stream().mapToLong(Delay.ConnectionWait::waitMillis).reduce(backlogMillis, Math::max);
-        if (waitMillis < MIN_DELAY_MILLIS || isKindPaused || !phase.takesScheduledTurns()) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                new Delay(kind.name(), client.instances().self().name(), waitMillis, bottleneck, connections));
     }
 
     /** Why turns or messages waited here within the last second; empty if none did. */
     public Optional<Delay> delay() {
-        return delay;
+        return delays.delay();
     }
 
     /** The calls that have failed here in the last hour, grouped by their cause. */

@@ -98,7 +98,7 @@ class FailedCallsTests {
 
     @Test
     void failureThatTheNextOwnerRepeatsIsNoFailedCall() {
-        turns.beginStop();
+        turns.phases().beginStop();
         call("Ada", new IllegalStateException("The pool is closed"));
 
         assertThat(loop.replies()).isEmpty();

@@ -20,6 +20,7 @@ import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.mailbox.StoredOutbox;
+import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.NewWorkers;
@@ -41,6 +42,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +51,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -101,11 +104,9 @@ final class LoopFixture {
     @Nullable
     Committer committer;
 
-    @Nullable
-    StoredKeys keys;
+    StoredKeys keys = (kind, name, key, at) -> Optional.empty();
 
-    @Nullable
-    StoredOutbox outbox;
+    StoredOutbox outbox = (kind, name) -> CompletableFuture.completedFuture(Long.MAX_VALUE);
 
     private final AtomicBoolean isWoken = new AtomicBoolean();
     private @Nullable TurnLoop<String> loop;
@@ -168,7 +169,7 @@ final class LoopFixture {
         TurnLoop<String> started = new TurnLoop<>(
                 variant.apply(kind()),
                 client,
-                committer,
+                store(),
                 () -> Instant.ofEpochMilli(now),
                 task -> threads.execute(task),
                 pools,
@@ -178,14 +179,25 @@ final class LoopFixture {
                 error -> {
                     throw new AssertionError(error);
                 },
-                keys,
-                outbox,
                 (kind, key, latest) -> events.add(latest));
         loop = started;
         started.simulate(() -> isWoken.set(true));
-        started.takeTurns();
+        started.phases().takeTurns();
         settle();
         return started;
+    }
+
+    /** Without a committer, the turns wait for no save, but still look up their keys. */
+    private TurnStore store() {
+        String kind = kind().name();
+        return committer != null
+                ? new TurnStore.OfKind(kind, committer, keys, outbox)
+                : new TurnStore() {
+                    @Override
+                    public LongFunction<Optional<UsedKey>> prefetchKey(String name, String key) {
+                        return keys.prefetch(kind, name, key);
+                    }
+                };
     }
 
     /** Steps while something wakes the loop. The clock stands still. */

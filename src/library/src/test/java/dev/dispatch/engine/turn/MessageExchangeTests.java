@@ -70,7 +70,7 @@ class MessageExchangeTests {
         loop.onMessage = turn -> {
             throw new MessageRejectedException("Closed");
         };
-        loop.start().beginStop();
+        loop.start().phases().beginStop();
 
         loop.send("a");
         loop.pass(1_000);

@@ -225,8 +225,8 @@ class MessageTaskTests {
             case "timeout" -> loop.now += 61_000;
             case "gate" -> loop.permit = Permit.denied("Not listed");
             default -> {
-                turns.endTurns();
-                turns.interruptTurns();
+                turns.phases().endTurns();
+                turns.phases().interruptTurns();
             }
         }
         turns.step();
@@ -234,7 +234,7 @@ class MessageTaskTests {
 
         await().pollInterval(Duration.ofMillis(5)).until(() -> {
             loop.pass(1);
-            return !loop.replies().isEmpty() || turns.haveTurnsEnded();
+            return !loop.replies().isEmpty() || turns.phases().haveTurnsEnded();
         });
 
         if (interrupt.equals("stop")) {

@@ -330,14 +330,14 @@ class PipelineTests {
         send("abc");
         TurnLoop<String> started = loop.start();
         during('b', turn -> {
-            started.endTurns();
+            started.phases().endTurns();
             loop.settle();
-            assertThat(started.haveTurnsEnded()).isFalse();
+            assertThat(started.phases().haveTurnsEnded()).isFalse();
         });
 
         assertThat(drain()).isEqualTo("ab");
         assertThat(loop.state()).isEqualTo("ab");
-        assertThat(started.haveTurnsEnded()).isTrue();
+        assertThat(started.phases().haveTurnsEnded()).isTrue();
     }
 
     @ParameterizedTest

@@ -3,11 +3,8 @@ package dev.dispatch.engine.turn;
 import dev.dispatch.engine.cluster.ClusterMonitor;
 import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.RosterClient;
-import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.mailbox.StoredKeys;
-import dev.dispatch.engine.model.mailbox.StoredOutbox;
 import dev.dispatch.engine.model.schedule.WallClock;
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.turn.deploy.ScheduleReview;
@@ -30,29 +27,15 @@ public final class TurnInternals {
     public static <S> TurnLoop<S> newLoop(
             WorkerKind<S> kind,
             ReplicatingClient client,
-            @Nullable Committer committer,
+            TurnStore store,
             InstantSource clock,
             Executor threads,
             ErrorHandler errors,
-            @Nullable StoredKeys keys,
-            @Nullable StoredOutbox outbox,
             RosterEventListener listener) {
         KindMetrics metrics =
                 new KindMetrics(Meters.NONE, kind.name(), kind.isRecurring(), kind.receives(), () -> RosterCount.NONE);
         return new TurnLoop<>(
-                kind,
-                client,
-                committer,
-                clock,
-                threads,
-                List.of(),
-                () -> Long.MAX_VALUE,
-                null,
-                metrics,
-                errors,
-                keys,
-                outbox,
-                listener);
+                kind, client, store, clock, threads, List.of(), () -> Long.MAX_VALUE, null, metrics, errors, listener);
     }
 
     /** Starts a loop without its thread. The caller runs each {@link #step}. */
@@ -62,7 +45,7 @@ public final class TurnInternals {
     }
 
     public static void takeTurns(TurnLoop<?> loop) {
-        loop.takeTurns();
+        loop.phases().takeTurns();
     }
 
     public static long step(TurnLoop<?> loop) {

@@ -120,7 +120,7 @@ class TurnLoopTests {
         TurnLoop<String> loop = new TurnLoop<>(
                 new WorkerKind<>("sites", () -> worker, codec, settings),
                 client,
-                null,
+                TurnStore.NONE,
                 () -> now,
                 threads,
                 gates,
@@ -128,10 +128,8 @@ class TurnLoopTests {
                 rate,
                 metrics,
                 mock(),
-                null,
-                null,
                 (kind, roster, events) -> {});
-        loop.takeTurns();
+        loop.phases().takeTurns();
         return loop;
     }
 
@@ -520,10 +518,10 @@ class TurnLoopTests {
         await().until(answer::hasQueuedThreads);
 
         if (isKilledEarly) {
-            loop.announceStop();
+            loop.phases().announceStop();
         } else {
-            loop.endTurns();
-            loop.interruptTurns();
+            loop.phases().endTurns();
+            loop.phases().interruptTurns();
         }
         run(loop, 500);
         answer.release();
@@ -552,12 +550,14 @@ class TurnLoopTests {
         run(loop, 500);
         assertThat(roster.living()).singleElement().returns(0, WorkerSnapshot::turns);
 
-        loop.endTurns();
+        loop.phases().endTurns();
         loop.step();
-        assertThat(loop.haveTurnsEnded()).as("before the answer of the roster").isFalse();
+        assertThat(loop.phases().haveTurnsEnded())
+                .as("before the answer of the roster")
+                .isFalse();
         run(loop, 500);
 
-        assertThat(loop.haveTurnsEnded()).isTrue();
+        assertThat(loop.phases().haveTurnsEnded()).isTrue();
         assertThat(roster.living()).singleElement().returns(1, WorkerSnapshot::turns);
         assertThat(entries(roster)).singleElement().returns(null, WorkerEntry::attempt);
     }
@@ -577,7 +577,7 @@ class TurnLoopTests {
         };
         TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
 
-        loop.beginStop();
+        loop.phases().beginStop();
         run(loop, 5_000);
         assertThat(attempts).containsOnlyOnce("Site 0").hasSizeGreaterThan(4);
 
@@ -585,7 +585,7 @@ class TurnLoopTests {
             when(client.rosters().own()).thenReturn(Set.of());
             loop.noticeChange();
         } else {
-            loop.endTurns();
+            loop.phases().endTurns();
         }
         run(loop, 500);
 
@@ -603,12 +603,12 @@ class TurnLoopTests {
             throw new IllegalStateException("Read timed out");
         };
         TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
-        loop.beginStop();
-        loop.cancelStop(); // failures are excused until takeTurns
+        loop.phases().beginStop();
+        loop.phases().cancelStop(); // failures are excused until takeTurns
         run(loop, 500);
 
         worker = (state, turn) -> state;
-        loop.takeTurns();
+        loop.phases().takeTurns();
         run(loop, 500);
 
         assertThat(roster.living()).singleElement().returns(1, WorkerSnapshot::turns);
@@ -623,9 +623,9 @@ class TurnLoopTests {
         };
         TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
 
-        loop.beginStop();
+        loop.phases().beginStop();
         run(loop, 1_000);
-        loop.endTurns();
+        loop.phases().endTurns();
         run(loop, 5_000);
 
         UUID next = new UUID(0, 2);
@@ -642,7 +642,7 @@ class TurnLoopTests {
         };
         TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
 
-        loop.beginStop();
+        loop.phases().beginStop();
         run(loop, 30_000);
 
         assertThat(attempts).hasSize(2_000).doesNotHaveDuplicates();
@@ -659,7 +659,7 @@ class TurnLoopTests {
         run(loop, 500);
         clearInvocations(client.rosters());
 
-        loop.endTurns();
+        loop.phases().endTurns();
         stepsIn(loop, 2_500);
 
         verify(client.rosters(), times(3)).exchange(eq(7), any(), any());
@@ -667,7 +667,7 @@ class TurnLoopTests {
 
         permit = Permit.ALWAYS;
         stepsIn(loop, 100);
-        assertThat(loop.haveTurnsEnded()).isTrue();
+        assertThat(loop.phases().haveTurnsEnded()).isTrue();
     }
 
     @Test
