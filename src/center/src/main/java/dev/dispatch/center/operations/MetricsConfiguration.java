@@ -4,7 +4,7 @@ import dev.dispatch.center.cluster.BackupSafety;
 import dev.dispatch.center.cluster.Center;
 import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.cluster.LocalCenter;
-import dev.dispatch.center.operations.workarounds.UnreadLog;
+import dev.dispatch.center.operations.workarounds.Workarounds;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -44,7 +44,7 @@ class MetricsConfiguration {
             Gauge.builder("dispatch.backups.safe", () -> backups.areBackupsSafe() ? 1 : 0)
                     .description("1 if no backup is missing that a center could hold, else 0")
                     .register(registry);
-            FunctionCounter.builder("dispatch.log.dropped", UnreadLog.DROPPED, AtomicLong::get)
+            FunctionCounter.builder("dispatch.log.dropped", Workarounds.DROPPED_LINES, AtomicLong::get)
                     .description("Lines of the log that were dropped, because nobody read it")
                     .baseUnit("lines")
                     .register(registry);

@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
- * Does for standard error what {@link UnreadLog} does for the log. Libraries and the JDK write there during a shutdown,
- * which would otherwise wait for a reader forever. While somebody reads, each write is complete when it returns, so an
- * exit loses nothing.
+ * Does for standard error what Logback's {@code neverBlock} does for the log. Libraries and the JDK write there during
+ * a shutdown, which would otherwise wait for a reader forever. While somebody reads, each write is complete when it
+ * returns, so an exit loses nothing.
  */
 final class UnreadErrors extends OutputStream {
     private static final int KEPT_WRITES = 1_000;
@@ -70,7 +70,7 @@ final class UnreadErrors extends OutputStream {
     private static void countDroppedLines(byte[] text) {
         for (byte character : text) {
             if (character == '\n') {
-                UnreadLog.DROPPED.incrementAndGet();
+                Workarounds.DROPPED_LINES.incrementAndGet();
             }
         }
     }

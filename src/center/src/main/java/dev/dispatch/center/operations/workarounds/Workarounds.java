@@ -1,12 +1,22 @@
 package dev.dispatch.center.operations.workarounds;
 
+import ch.qos.logback.classic.AsyncAppender;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Appender;
 import java.security.Security;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.SpringApplication;
 
 /** Applies the workarounds of a center's process, in the order that they need. */
 public final class Workarounds {
+    /** How many lines of the log and of standard error were dropped since the start, because nobody read them. */
+    public static final AtomicLong DROPPED_LINES = new AtomicLong();
+
+    private static final int KEPT_LOG_ENTRIES = 1_000;
     private static final String PARALLELISM = "java.util.concurrent.ForkJoinPool.common.parallelism";
 
     private Workarounds() {}
@@ -30,8 +40,37 @@ public final class Workarounds {
 
     /** Runs the application with a log that never blocks, and a shutdown hook that does not interrupt the start. */
     public static void run(SpringApplication application, String[] arguments) {
-        application.addInitializers(context -> UnreadLog.install());
+        application.addInitializers(context -> neverBlockOnConsole());
         new ShutdownHook().run(application, arguments);
+    }
+
+    /**
+     * Keeps a center going while nobody reads its log, for example after Ctrl-S in its terminal. This is not in a
+     * {@code logback.xml}, because that file would replace Spring Boot's settings for log files and formats.
+     */
+    private static void neverBlockOnConsole() {
+        Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+        Appender<ILoggingEvent> console = root.getAppender("CONSOLE");
+        if (console == null) {
+            return;
+        }
+        AsyncAppender queue = new AsyncAppender() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                if (getRemainingCapacity() == 0) { // Logback does not count what it drops
+                    DROPPED_LINES.incrementAndGet();
+                }
+                super.append(event);
+            }
+        };
+        queue.setContext(root.getLoggerContext());
+        queue.setNeverBlock(true);
+        queue.setQueueSize(KEPT_LOG_ENTRIES);
+        queue.setDiscardingThreshold(0);
+        queue.addAppender(console);
+        queue.start();
+        root.detachAppender(console);
+        root.addAppender(queue);
     }
 
     /**

@@ -23,7 +23,7 @@ class UnreadErrorsTests {
             }
         };
         PrintStream errors = new PrintStream(new UnreadErrors(pipe), false, UTF_8);
-        long dropped = UnreadLog.DROPPED.get();
+        long dropped = Workarounds.DROPPED_LINES.get();
         errors.print("first\n");
         await().until(writing::isDone);
 
@@ -34,6 +34,6 @@ class UnreadErrorsTests {
 
         await().until(() -> read.toString(UTF_8).endsWith("line 1000\n"));
         assertThat(read.toString(UTF_8)).startsWith("first\nline 1\n").hasLineCount(1_001);
-        assertThat(UnreadLog.DROPPED).hasValue(dropped + 10);
+        assertThat(Workarounds.DROPPED_LINES).hasValue(dropped + 10);
     }
 }
