@@ -180,14 +180,13 @@ public interface Workers<S> {
      * copies. Changes usually arrive within a fraction of a second. That takes longer if this instance watches
      * thousands of workers of the kind, or large states.
      *
-     * <p>A listener gets one value at a time, with its own copy of the state. It runs on a thread of Dispatch, without
-     * the caller's thread-locals, and possibly before this method returns. It may block and make calls, and delays no
-     * turn.
+     * <p>A listener gets one value at a time, with its own copy of the state. It runs on a virtual thread, without the
+     * caller's thread-locals, and possibly before this method returns. It may block and make calls, and that delays no
+     * turn. But leave long computations to a platform thread, because they delay all virtual threads of the JVM.
      *
-     * <p>The listeners of a kind share 16 threads. If one stalls, for example on a viewer that has stopped reading,
-     * Dispatch adds a thread after about a second, up to 256 in all. It adds none for a listener that computes, queries
-     * by JDBC or Spring Data, or is in a transaction. So write to a viewer outside of transactions. Listeners that take
-     * over a second look stalled too, until 16 of them have returned.
+     * <p>Up to 16 listeners of a kind run at once. One that has run for a second, for example because a viewer has
+     * stopped reading, makes room for another, up to 256 in all. So each 16 listeners that stall delay the others by a
+     * second, and listeners that are slow overlap more.
      */
     WorkerWatch watch(String name, Consumer<? super Optional<Status<S>>> listener);
 

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,25 +54,29 @@ public final class WatchPoller {
     public WatchPoller(String kind, Watches watches, ReplicatingClient client) {
         this.watches = watches;
         this.client = client;
-        this.poller = threads("watch-poller-" + kind, 1);
+        this.poller = singleThread(threads(Thread.ofPlatform().daemon(), "watch-poller-" + kind));
         this.listeners = new ListenerThreads(
                 kind,
-                threads("watch-listener-" + kind, ListenerThreads.THREADS),
+                threads(Thread.ofVirtual(), "watch-listener-" + kind),
                 CompletableFuture.delayedExecutor(ListenerThreads.CHECK_MILLIS, MILLISECONDS, poller),
                 System::nanoTime);
     }
 
-    /**
-     * These threads exist only while they have work. They inherit nothing from the thread that happens to start them.
-     */
-    static ThreadPoolExecutor threads(String name, int count) {
+    /** These threads inherit nothing from the thread that happens to start them. */
+    private static ThreadFactory threads(Thread.Builder builder, String name) {
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
-        var pool = new ThreadPoolExecutor(count, count, 2_000, MILLISECONDS, new LinkedBlockingQueue<>(), task -> {
-            Thread thread = new Thread(null, task, name, 0, false);
-            thread.setDaemon(true);
+        ThreadFactory factory =
+                builder.name(name).inheritInheritableThreadLocals(false).factory();
+        return task -> {
+            Thread thread = factory.newThread(task);
             thread.setContextClassLoader(loader);
             return thread;
-        });
+        };
+    }
+
+    /** The thread exists only while it has work. */
+    private static Executor singleThread(ThreadFactory threads) {
+        var pool = new ThreadPoolExecutor(1, 1, 2_000, MILLISECONDS, new LinkedBlockingQueue<>(), threads);
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }

@@ -43,7 +43,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.transaction.support.TransactionOperations;
 
 /** The poller with real threads. The first letter of a name chooses its roster, and a state is known by its size. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -173,8 +172,8 @@ class WatchPollerTests {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {16, 200})
-    void stalledListenersDelayNoOtherAndCauseOneWarning(int count, CapturedOutput log) {
+    @ValueSource(ints = {16, 20})
+    void stalledListenersBlockNoOtherAndCauseOneWarning(int count, CapturedOutput log) {
         AtomicInteger stalled = new AtomicInteger();
         for (int viewer = 0; viewer < count; viewer++) {
             watches.add("Ada", worker -> {
@@ -188,9 +187,9 @@ class WatchPollerTests {
         watches.add("Bob", this::record);
 
         await().until(() -> seen.equals(List.of(1)) && stalled.get() == count);
-        assertThat(log)
+        await().untilAsserted(() -> assertThat(log)
                 .containsOnlyOnce("listeners of " + kind + " are stalled")
-                .contains(getClass().getName() + ".lambda$stalledListeners");
+                .contains(getClass().getName() + ".lambda$stalledListeners"));
     }
 
     @Test
@@ -200,18 +199,19 @@ class WatchPollerTests {
         sizes.keySet()
                 .forEach(name -> watches.add(name, worker -> {
                     blocked.incrementAndGet();
-                    // In a transaction, the listeners get no further threads
-                    TransactionOperations.withoutTransaction().execute(status -> unblocked.join());
+                    unblocked.join();
                     record(worker);
                 }));
-        await().until(() -> blocked.get() == 16);
+        await().until(() -> blocked.get() >= 16);
         // Rounds go on for a roster that has nothing to deliver
         owners.put((int) 'B', CompletableFuture.failedFuture(new WorkersUnavailableException("Not loaded", null)));
         watches.add("Bob", this::record);
         awaitRead("Bob");
 
-        assertThat(reads.stream().flatMap(read -> read.names().stream()).distinct())
-                .hasSizeLessThan(20);
+        // Each second makes room for 16 more listeners, and the reads stay only a page ahead of them
+        await().untilAsserted(() -> assertThat(
+                        reads.stream().flatMap(read -> read.names().stream()).distinct())
+                .hasSizeLessThan(Math.min(blocked.get() + 4, sizes.size())));
         unblocked.complete(true);
         await().until(() -> seen.equals(Collections.nCopies(100, LARGE)));
         assertThat(reads).allMatch(read -> read.names().size() <= 2);
