@@ -26,7 +26,6 @@
         <!-- The same versions as Spring Boot manages for the main pom -->
         <assertj.version>3.27.7</assertj.version>
         <hikaricp.version>7.1.0</hikaricp.version>
-        <micrometer.version>1.18.0</micrometer.version>
         <postgresql.version>42.7.14</postgresql.version>
         <spring.version>7.1.0</spring.version>
         <spring-boot.version>4.2.1</spring-boot.version>
@@ -129,12 +128,6 @@
             <version>${spring.version}</version>
         </dependency>
         <!-- An application with Dispatch as a library runs with those of target/center -->
-        <dependency>
-            <groupId>io.micrometer</groupId>
-            <artifactId>micrometer-registry-prometheus</artifactId>
-            <version>${micrometer.version}</version>
-            <scope>provided</scope>
-        </dependency>
         <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-autoconfigure</artifactId>

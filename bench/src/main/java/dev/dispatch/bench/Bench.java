@@ -108,8 +108,7 @@ public final class Bench implements Callable<Integer> {
                 window,
                 centerOptions,
                 options.peerOptions(),
-                options.workers(),
-                options.seed());
+                options.workers());
         List<ReportSection> sections = new ArrayList<>();
         for (Scenario scenario : scenarios) {
             progress.accept(scenario.name() + ": " + scenario.title());

@@ -34,7 +34,6 @@ import java.util.function.Supplier;
  * @param repeat number of measurements
  * @param window length of a measurement; {@link #scaled} adapts other times to it
  * @param centerOptions JVM options of centers
- * @param seed of what is random
  */
 record BenchContext(
         Path project,
@@ -48,8 +47,7 @@ record BenchContext(
         Duration window,
         JvmOptions centerOptions,
         JvmOptions peerOptions,
-        WorkerOptions workers,
-        long seed) {
+        WorkerOptions workers) {
     static final Duration DEFAULT_WINDOW = Duration.ofSeconds(30);
 
     BenchContext withRepeat(int times) {
@@ -65,8 +63,7 @@ record BenchContext(
                 window,
                 centerOptions,
                 peerOptions,
-                workers,
-                seed);
+                workers);
     }
 
     List<Size> sizes(List<Size> defaults) {

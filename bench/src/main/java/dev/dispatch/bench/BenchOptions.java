@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -25,7 +24,7 @@ final class BenchOptions {
             arity = "0..*",
             paramLabel = "SCENARIO",
             description =
-                    "Scenarios to run. Of centers: start, steady, failover, batch or live; default: all of these. Of the library: workers, messages, footprint, restart, idle, enlist, discard, asleep or operations.")
+                    "Scenarios to run. Of centers: start, steady, failover, batch or live; default: all of these. Of the library: workers, messages, footprint, idle, enlist, discard, asleep or operations.")
     private List<String> names = new ArrayList<>();
 
     @Option(
@@ -60,7 +59,7 @@ final class BenchOptions {
 
     @Option(
             names = "--repeat",
-            description = "Number of measurements, or of rounds in messages; default: 3; 1 in batch; 20 in restart.")
+            description = "Number of measurements, or of rounds in messages; default: 3; 1 in batch.")
     private @Nullable Integer repeat;
 
     @Option(
@@ -87,9 +86,6 @@ final class BenchOptions {
             defaultValue = "1g",
             description = "Heap of each process whose options have no -Xmx; default: ${DEFAULT-VALUE}.")
     private String heap = "1g";
-
-    @Option(names = "--seed", description = "Seed of the pauses in restart; default: another one each time.")
-    private long seed = new Random().nextLong();
 
     @Option(
             names = "--output",
@@ -185,10 +181,6 @@ final class BenchOptions {
 
     boolean isRedraw() {
         return isRedraw;
-    }
-
-    long seed() {
-        return seed;
     }
 
     Path output() {

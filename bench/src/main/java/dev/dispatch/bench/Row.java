@@ -48,13 +48,6 @@ record Row(Map<String, String> labels, Measurements measurements, List<Measureme
                 .mapToDouble(value -> value);
     }
 
-    /** Adds a label in front of the others. */
-    Row labelled(String key, String value) {
-        Map<String, String> all = labels(key, value);
-        all.putAll(labels);
-        return new Row(all, measurements, runs, note);
-    }
-
     /** Creates labels from alternating keys and values, and keeps their order. */
     static Map<String, String> labels(Object... keysAndValues) {
         Map<String, String> labels = new LinkedHashMap<>();

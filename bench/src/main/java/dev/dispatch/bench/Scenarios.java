@@ -19,8 +19,7 @@ final class Scenarios {
 
     /** Those that run only if they are named. */
     private static final List<Scenario> SPECIAL = Stream.concat(
-                    Stream.of(new FootprintScenario(), new RestartScenario(), new OperationsScenario()),
-                    ScaleScenario.all().stream())
+                    Stream.of(new FootprintScenario(), new OperationsScenario()), ScaleScenario.all().stream())
             .toList();
 
     private Scenarios() {}

@@ -66,8 +66,6 @@ record Shape(
                     TURNS_AND_CALLS + " backlog",
                     new Workload(0, ONCE, Calls.ENLIST_ON_COMMIT),
                     new Workload(0, ONCE, Calls.ENLIST_ON_COMMIT).withRate(300)),
-            withStore(
-                    "rest", "No turn is due.", DURABLE_PEERS, "cores database compilers", new Workload(1_000, ASLEEP)),
             inMemory(
                     "every",
                     "Many workers that share their deadlines.",
@@ -76,26 +74,6 @@ record Shape(
                     new Workload(200_000, EVERY),
                     new Workload(600_000, EVERY),
                     new Workload(1_000_000, EVERY)),
-            inMemory(
-                    "every-actuator",
-                    "Many workers in an application with Actuator and Prometheus, which observe each turn. A scrape counts as a call.",
-                    "dispatch",
-                    TURNS + " callP50 failed",
-                    new Workload(200_000, EVERY, Calls.SCRAPE).withRate(1)),
-            withStore(
-                    "every-postgresql",
-                    "Many workers that share their deadlines.",
-                    "dispatch",
-                    TURNS,
-                    new Workload(200_000, EVERY),
-                    new Workload(600_000, EVERY)),
-            withStore(
-                    "handover-postgresql",
-                    "Repeating workers. " + DEPLOY,
-                    "dispatch",
-                    HANDOVER,
-                    new Workload(20_000, OWN_PAUSE),
-                    new Workload(200_000, EVERY)),
             withStore(
                     "deploy",
                     "Callers enlist one-time workers in transactions, at the instances that are ready. " + DEPLOY,
@@ -111,26 +89,6 @@ record Shape(
                     HANDOVER + " newP50 newP99 newLatest callP50 callP99 callMax failed callCount",
                     new Workload(20_000, EVERY).withNewWorkers(50),
                     new Workload(20_000, EVERY, Calls.SEND).withRate(300).withNewWorkers(50)),
-            withStore(
-                    "deploy-two",
-                    "Repeating workers at two instances, so each new instance joins a single one. " + DEPLOY,
-                    "dispatch",
-                    HANDOVER,
-                    new Workload(2_000, EVERY).withInstances(2)),
-            inMemory(
-                    "scrape",
-                    "Each instance renders its metrics for Prometheus about once a second. A scrape counts as a call.",
-                    "dispatch",
-                    "calls callP50 callP99 failed cores compilers",
-                    new Workload(1_000, ASLEEP, Calls.SCRAPE).withRate(3),
-                    new Workload(1_000_000, ASLEEP, Calls.SCRAPE).withRate(3)),
-            withStore(
-                    "messages",
-                    "Callers send to one random worker after the other. A handled message counts as a turn. At most 9,000 wait.",
-                    "dispatch",
-                    TURNS_AND_CALLS,
-                    new Workload(10_000, ASLEEP, Calls.SEND),
-                    new Workload(10_000, ASLEEP, Calls.CALL)),
             withStore(
                     "network-jobs",
                     "One-time workers at a fixed rate. " + NETWORK,

@@ -36,8 +36,7 @@ class BenchContextTests {
                 Duration.ofSeconds(15),
                 JvmOptions.of(""),
                 JvmOptions.of(""),
-                new WorkerOptions(),
-                1);
+                new WorkerOptions());
     }
 
     @Test

@@ -39,7 +39,7 @@ final class DispatchBank implements Bank {
      * annotation.
      */
     static Map<String, Bank> start(PeerOptions options, DataSource database) {
-        ApplicationContext spring = DispatchInstance.run(options, database, false, context -> {
+        ApplicationContext spring = DispatchInstance.run(options, database, context -> {
             context.registerBean(MessagesPeer.PLAIN, Accounts.class, Accounts::new);
             context.registerBean(MessagesPeer.PIPELINED, PipelinedAccounts.class, PipelinedAccounts::new);
         });

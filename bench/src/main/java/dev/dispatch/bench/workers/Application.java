@@ -150,7 +150,6 @@ final class Application {
             case ENLIST_ON_COMMIT -> system.enlistInTransaction(newName, firstState(newName, dueAt));
             case SEND, CALL ->
                 system.send(PeerMember.nameOf(ThreadLocalRandom.current().nextInt(workload.workers())), dueAt);
-            case SCRAPE -> system.scrape();
             case NONE -> throw new IllegalStateException("This workload has no callers");
         }
     }

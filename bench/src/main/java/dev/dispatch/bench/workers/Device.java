@@ -8,7 +8,7 @@ import java.time.temporal.ChronoUnit;
 /**
  * The state of a worker.
  *
- * @param answer of the server to the last turn, for a {@link CallingWorker}; otherwise 0
+ * @param answer always 0; it gives the state the four fields that the published figures assume
  * @param dueMicros when the application wants the next turn, since 1970. Lateness counts from here, so a system cannot
  *     hide it by rounding
  */

@@ -4,7 +4,6 @@ import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.bench.peer.PeerOptions;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -19,18 +18,11 @@ import org.springframework.context.support.GenericApplicationContext;
 /** Starts a Spring Boot application with any build of Dispatch in this process. */
 public final class DispatchInstance {
 
-    /** What an application with {@code spring-boot-starter-actuator} configures. */
-    private static final Pattern ACTUATOR = Pattern.compile(
-            "org\\.springframework\\.boot\\.(actuate|autoconfigure|health|micrometer)\\..*|.*\\.WorkersHealthConfiguration");
-
     private DispatchInstance() {}
 
     /** Starts the application. {@code kinds} registers the beans of its workers. */
     public static ConfigurableApplicationContext run(
-            PeerOptions options,
-            @Nullable DataSource database,
-            boolean hasActuator,
-            Consumer<GenericApplicationContext> kinds) {
+            PeerOptions options, @Nullable DataSource database, Consumer<GenericApplicationContext> kinds) {
         return new SpringApplicationBuilder(AutoConfigured.class)
                 .web(WebApplicationType.NONE)
                 .initializers((GenericApplicationContext context) -> {
@@ -41,8 +33,7 @@ public final class DispatchInstance {
                 })
                 .properties(
                         "spring.config.name=none",
-                        "spring.autoconfigure.exclude=" + unwantedConfigurations(hasActuator),
-                        "management.endpoints.web.exposure.include=health,prometheus",
+                        "spring.autoconfigure.exclude=" + unwantedConfigurations(),
                         "spring.application.name=bench",
                         "dispatch.cluster.port=" + options.members().get(0),
                         "dispatch.bind-address=" + options.host(),
@@ -55,10 +46,9 @@ public final class DispatchInstance {
     static final class AutoConfigured {}
 
     /** The class path has all libraries of a center, which this application would not have. */
-    private static String unwantedConfigurations(boolean hasActuator) {
+    private static String unwantedConfigurations() {
         return ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
                 .filter(name -> !name.endsWith(".WorkersAutoConfiguration"))
-                .filter(name -> !(hasActuator && ACTUATOR.matcher(name).matches()))
                 .collect(Collectors.joining(","));
     }
 

@@ -2,17 +2,14 @@ package dev.dispatch.bench.workers;
 
 import dev.dispatch.bench.cluster.Cluster;
 import dev.dispatch.bench.peer.PeerOptions;
-import dev.dispatch.bench.workers.Workload.Calls;
 import dev.dispatch.bench.workers.Workload.Pace;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringApplication;
@@ -26,39 +23,25 @@ final class DispatchSystem implements WorkerSystem {
     private static final String KIND = "devices";
     private static final String SECOND_KIND = "jobs";
 
-    /** A gauge that fails is NaN, which must not pass for a fast scrape. */
-    private static final Pattern COUNTED_WORKERS = Pattern.compile("dispatch_workers_alive\\{.*} \\d");
-
-    private static final String OBSERVED_TURNS = "dispatch_turn_seconds_count";
-
     private final Workload workload;
     private final ConfigurableApplicationContext spring;
     private final Workers<Device> devices;
     private final @Nullable TransactionTemplate transactions;
-    private final @Nullable PrometheusMeterRegistry meters;
 
-    /**
-     * Starts an instance.
-     *
-     * @param serverPort of the {@link SlowServer}, if turns call it
-     */
-    static WorkerSystem of(
-            Application application, PeerOptions options, @Nullable Integer serverPort, @Nullable DataSource database) {
+    /** Starts an instance. */
+    static WorkerSystem of(Application application, PeerOptions options, @Nullable DataSource database) {
         Workload workload = application.workload();
-        ConfigurableApplicationContext spring =
-                DispatchInstance.run(options, database, workload.calls() == Calls.SCRAPE, context -> {
-                    if (workload.hasMessages()) {
-                        context.registerBean(KIND, DeviceReceiver.class, () -> new DeviceReceiver(application));
-                    } else if (serverPort == null) {
-                        context.registerBean(KIND, DeviceWorker.class, () -> new DeviceWorker(application));
-                    } else {
-                        context.registerBean(KIND, CallingWorker.class, () -> new CallingWorker(serverPort));
-                    }
-                    application
-                            .secondKind()
-                            .ifPresent(second -> context.registerBean(
-                                    SECOND_KIND, DeviceWorker.class, () -> new DeviceWorker(second)));
-                });
+        ConfigurableApplicationContext spring = DispatchInstance.run(options, database, context -> {
+            if (workload.hasMessages()) {
+                context.registerBean(KIND, DeviceReceiver.class, () -> new DeviceReceiver(application));
+            } else {
+                context.registerBean(KIND, DeviceWorker.class, () -> new DeviceWorker(application));
+            }
+            application
+                    .secondKind()
+                    .ifPresent(second ->
+                            context.registerBean(SECOND_KIND, DeviceWorker.class, () -> new DeviceWorker(second)));
+        });
         TransactionTemplate transactions =
                 database == null ? null : new TransactionTemplate(new DataSourceTransactionManager(database));
         return new DispatchSystem(spring, KIND, workload, transactions);
@@ -74,7 +57,6 @@ final class DispatchSystem implements WorkerSystem {
         this.spring = spring;
         this.devices = spring.getBean(kind + "Workers", Workers.class);
         this.transactions = transactions;
-        this.meters = workload.calls() == Calls.SCRAPE ? spring.getBean(PrometheusMeterRegistry.class) : null;
     }
 
     @Override
@@ -106,17 +88,6 @@ final class DispatchSystem implements WorkerSystem {
     public void enlistInTransaction(String name, Device device) {
         Objects.requireNonNull(transactions)
                 .executeWithoutResult(transaction -> devices.onCommit().enlist(name, device));
-    }
-
-    @Override
-    public void scrape() {
-        String text = Objects.requireNonNull(meters).scrape();
-        if (!COUNTED_WORKERS.matcher(text).find()) {
-            throw new IllegalStateException("The scrape has not counted the workers");
-        }
-        if (workload.pace() == Pace.EVERY && !text.contains(OBSERVED_TURNS)) {
-            throw new IllegalStateException("No turn has been observed");
-        }
     }
 
     @Override

@@ -32,11 +32,6 @@ interface WorkerSystem {
         throw new UnsupportedOperationException("This system is not measured with transactions");
     }
 
-    /** Renders the metrics of this instance. */
-    default void scrape() {
-        throw new UnsupportedOperationException("This system is not measured with scrapes");
-    }
-
     /** Sends a message to a worker, and waits for its result if the workload says so. */
     default void send(String name, Instant sentAt) {
         throw new UnsupportedOperationException("This system is not measured with messages");

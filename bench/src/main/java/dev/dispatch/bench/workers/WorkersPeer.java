@@ -39,12 +39,6 @@ public final class WorkersPeer implements Callable<Integer> {
     @Option(names = "--database", description = "JDBC URL, with the user")
     private String url = "";
 
-    @Option(
-            names = "--server-ports",
-            split = ",",
-            description = "Of the HTTP server that turns call, one for each member")
-    private int[] serverPorts = {};
-
     public static void main(String[] args) {
         int status = new CommandLine(new WorkersPeer()).execute(args);
         if (status != 0) {
@@ -59,12 +53,7 @@ public final class WorkersPeer implements Callable<Integer> {
         WorkerSystem system = switch (name) {
             case "db-scheduler" -> new DbSchedulerSystem(application, database());
             case "dbos" -> new DbosSystem(application, database(), instance);
-            default ->
-                DispatchSystem.of(
-                        application,
-                        options,
-                        serverPorts.length == 0 ? null : serverPorts[instance],
-                        url.isEmpty() ? null : database());
+            default -> DispatchSystem.of(application, options, url.isEmpty() ? null : database());
         };
         system.stopOnExit(() -> printLastFigures(application));
         PeerServer.create(options, new Member(system, application), new TurnMetrics())

@@ -55,9 +55,7 @@ public record Workload(
         ENLIST,
         ENLIST_ON_COMMIT,
         SEND,
-        CALL,
-        /** Also gives the application Actuator and Prometheus. */
-        SCRAPE
+        CALL
     }
 
     public Workload(int workers, Pace pace) {
@@ -70,11 +68,7 @@ public record Workload(
 
     /** The threads that call, at all instances together. */
     int callers() {
-        return switch (calls) {
-            case NONE -> 0;
-            case SCRAPE -> instances;
-            default -> CALLERS;
-        };
+        return calls == Calls.NONE ? 0 : CALLERS;
     }
 
     /** Whether calls arrive at a fixed rate, however long the system takes for them. */

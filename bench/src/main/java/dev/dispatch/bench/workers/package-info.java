@@ -1,4 +1,4 @@
-/** Workers of an application, on Dispatch and its peers. Their turns do nothing, or call a server that checks them. */
+/** Workers of an application, on Dispatch and its peers. Their turns only change their state. */
 @NullMarked
 package dev.dispatch.bench.workers;
 

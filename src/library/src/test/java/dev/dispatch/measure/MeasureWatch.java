@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -33,8 +32,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 
 /**
- * Measures {@code stream()} and {@code watch} on three processes without a store. This process makes the calls, and
- * owns a third of the workers. Delays count only for the workers of the other two.
+ * Measures {@code watch} on three processes without a store. This process makes the calls, and owns a third of the
+ * workers. Delays count only for the workers of the other two.
  */
 public final class MeasureWatch {
     private static final int PHASE_MILLIS = 10_000;
@@ -92,7 +91,6 @@ public final class MeasureWatch {
                 .run();
     }
 
-    /** Takes {@code stream} or {@code watch}. */
     public static void main(String[] arguments) throws IOException {
         int port = FreePorts.first();
         ConfigurableApplicationContext application = start(port);
@@ -103,13 +101,10 @@ public final class MeasureWatch {
                     .toHandle());
         }
         MeasureWatch measure = new MeasureWatch(application, processes);
-        if (arguments[0].equals("stream")) {
-            measure.stream();
-        } else {
-            measure.watch(1_000, 50, 4, 3 * PHASE_MILLIS);
-            measure.watch(10_000, 50, 40, PHASE_MILLIS / 2);
-            measure.watch(1_000, 65_000, 40, PHASE_MILLIS / 2);
-        }
+
+        measure.watch(1_000, 50, 4, 3 * PHASE_MILLIS);
+        measure.watch(10_000, 50, 40, PHASE_MILLIS / 2);
+        measure.watch(1_000, 65_000, 40, PHASE_MILLIS / 2);
         System.exit(0);
     }
 
@@ -121,31 +116,6 @@ public final class MeasureWatch {
                     .collect(Collectors.toMap(name -> name, name -> state)));
         }
         return names;
-    }
-
-    private void stream() {
-        enlist(12, new Lot(0, false, 4, ""));
-        LongSupplier oneByOne = () -> rosters.keys().stream()
-                .flatMap(rosters::pages)
-                .mapToLong(List::size)
-                .sum();
-        for (int round = 1; round <= 4; round++) {
-            System.out.printf(
-                    "Round %d, 12 workers: stream() takes %d µs; with queries for one roster after the other, %d µs%n",
-                    round, medianMicros(() -> lots.stream().count()), medianMicros(oneByOne));
-        }
-    }
-
-    private static long medianMicros(LongSupplier count) {
-        List<Long> micros = new ArrayList<>();
-        for (long end = System.currentTimeMillis() + 4_000; System.currentTimeMillis() < end; ) {
-            long start = System.nanoTime();
-            if (count.getAsLong() != 12) {
-                throw new IllegalStateException("A worker is missing");
-            }
-            micros.add((System.nanoTime() - start) / 1_000);
-        }
-        return percentile(micros, 50);
     }
 
     /** Measures first with watches and then without, so that the warm-up does not favor the watches. */
