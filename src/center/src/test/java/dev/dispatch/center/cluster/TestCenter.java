@@ -67,7 +67,7 @@ public final class TestCenter {
 
     /** Enlists a batch of heroes. */
     public void enlist(int count) {
-        bean(Batches.class).enlist(count);
+        bean(Batches.class).enlist(count, null, () -> {});
     }
 
     /** The first 500 heroes of the cluster, by name. */

@@ -39,11 +39,6 @@ public class Batches {
         this.clock = clock;
     }
 
-    /** Enlists a batch without an idempotency key. */
-    public int enlist(int count) {
-        return enlist(count, null, () -> {});
-    }
-
     /**
      * Enlists 1 to {@link #MAX_COUNT} heroes, and returns how many. A batch that has begun goes on by itself, even if
      * this method throws, or if all centers restart. A request with the same key and count waits for the same batch,

@@ -30,8 +30,8 @@ record BatchesTests(Batches batches, HeroRegistry registry, EventFeed feed) {
 
         batches.enlist(300, "other " + key, () -> {});
         batches.enlist(200, key, () -> {});
-        batches.enlist(200);
-        batches.enlist(200);
+        batches.enlist(200, null, () -> {});
+        batches.enlist(200, null, () -> {});
         assertThat(registry.count()).isEqualTo(1_200);
     }
 
@@ -72,7 +72,7 @@ record BatchesTests(Batches batches, HeroRegistry registry, EventFeed feed) {
     @ValueSource(ints = {0, 1_000_001})
     void countBeyondItsLimitsIsRefused(int count) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> batches.enlist(count))
+                .isThrownBy(() -> batches.enlist(count, null, () -> {}))
                 .withMessageStartingWith("count must be 1 to 1,000,000");
     }
 }

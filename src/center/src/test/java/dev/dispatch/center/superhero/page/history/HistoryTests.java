@@ -63,7 +63,7 @@ class HistoryTests {
     /** Between a crash and the takeover, the reports of the survivors do not add up to all heroes. */
     @Test
     void totalIsCountedAndNotTakenFromTheReports(@Autowired Batches batches) {
-        batches.enlist(300);
+        batches.enlist(300, null, () -> {});
         long window = Sample.windowAt(now.get());
 
         history.on(report(now.get(), 100, 0, 0, 0));

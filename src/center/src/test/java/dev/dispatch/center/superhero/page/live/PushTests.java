@@ -95,7 +95,7 @@ class PushTests {
 
     @Test
     void cardsAndTheirTotalAreOneCountAndTheTableHasNoOther(@Autowired Batches batches) throws InterruptedException {
-        batches.enlist(7);
+        batches.enlist(7, null, () -> {});
 
         // The first push, which does not wait for the next report of the center
         assertThat(client.subscribe("/topic/centers").nextUpdate())

@@ -34,7 +34,7 @@ record StuckViewerTests(@LocalServerPort int port, HeroRegistry registry, MeterR
     @Test
     void viewersThatNeverReadAreDisconnectedAndDoNotDelayOthers(@Autowired Batches batches)
             throws IOException, InterruptedException {
-        batches.enlist(HEROES);
+        batches.enlist(HEROES, null, () -> {});
         await().until(() -> viewers() == 0);
         List<StuckStompClient> stuck = new ArrayList<>();
         try (TestStompClient other = new TestStompClient(port)) {
