@@ -53,7 +53,7 @@ public final class InvalidSettingsException extends StartRefusedException {
     }
 
     InvalidSettingsException(List<Violation> violations) {
-        super(describe(violations, property -> property));
+        super(describe(violations));
         this.violations = List.copyOf(violations);
     }
 
@@ -107,16 +107,9 @@ public final class InvalidSettingsException extends StartRefusedException {
                 .toList());
     }
 
-    /** The message with other names for the properties, such as those of variables. */
-    public String describe(UnaryOperator<String> names) {
-        return describe(violations, names);
-    }
-
-    private static String describe(List<Violation> violations, UnaryOperator<String> names) {
+    private static String describe(List<Violation> violations) {
         return violations.stream()
-                .map(each -> names.apply(each.property())
-                        + (each.value() == null ? "" : "=" + each.value())
-                        + ": " + each.rule())
+                .map(each -> each.property() + (each.value() == null ? "" : "=" + each.value()) + ": " + each.rule())
                 .sorted()
                 .collect(joining("; "));
     }

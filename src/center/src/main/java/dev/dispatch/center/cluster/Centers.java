@@ -4,7 +4,7 @@ import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.center.cluster.Center.State;
-import dev.dispatch.center.settings.CenterTerms;
+import dev.dispatch.center.settings.Variables;
 import dev.dispatch.hook.ClusterMember;
 import dev.dispatch.worker.WorkerInstances;
 import java.nio.charset.StandardCharsets;
@@ -130,17 +130,17 @@ public class Centers {
 
     /** Why the store does not let this center act, as on the losing side of a split; empty if it may. */
     public Optional<String> denial() {
-        return Optional.ofNullable(member.denial()).map(CenterTerms::of);
+        return Optional.ofNullable(member.denial()).map(Variables::replaceSettings);
     }
 
     /** Says that too few centers are active; empty if there are enough. */
     public Optional<String> shortage() {
-        return Optional.ofNullable(member.shortage()).map(CenterTerms::of);
+        return Optional.ofNullable(member.shortage()).map(Variables::replaceSettings);
     }
 
     /** Why this center expects others that it does not find; empty if all is well. */
     public Optional<String> aloneWarning() {
-        return Optional.ofNullable(member.aloneWarning()).map(CenterTerms::of);
+        return Optional.ofNullable(member.aloneWarning()).map(Variables::replaceSettings);
     }
 
     /** Whether this center is the oldest one that holds heroes. It reports what must be reported only once. */

@@ -1,6 +1,6 @@
 package dev.dispatch.center.operations;
 
-import dev.dispatch.center.settings.CenterTerms;
+import dev.dispatch.center.settings.Variables;
 import dev.dispatch.settings.InvalidSettingsException;
 import dev.dispatch.settings.ProcessShutdown;
 import dev.dispatch.settings.StartRefusedException;
@@ -45,10 +45,10 @@ class StartFailureReporter implements SpringBootExceptionReporter {
             return null;
         }
         if (failure instanceof InvalidSettingsException invalid) {
-            return CenterTerms.of(invalid.describe(CenterTerms::variable));
+            return Variables.replaceSettings(invalid.withNames(Variables::of).getMessage());
         }
         if (failure instanceof StartRefusedException) {
-            return CenterTerms.of(failure.getMessage());
+            return Variables.replaceSettings(failure.getMessage());
         }
         if (failure instanceof BindException invalid
                 && (PREFIX.equals(invalid.getName()) || PREFIX.isAncestorOf(invalid.getName()))) {

@@ -1,7 +1,7 @@
 package dev.dispatch.center.web;
 
 import dev.dispatch.center.cluster.DrainRefusedException;
-import dev.dispatch.center.settings.CenterTerms;
+import dev.dispatch.center.settings.Variables;
 import dev.dispatch.center.superhero.registry.NameTakenException;
 import dev.dispatch.worker.InsufficientMemoryException;
 import dev.dispatch.worker.WorkersUnavailableException;
@@ -47,13 +47,18 @@ class ProblemDetailsHandler extends ResponseEntityExceptionHandler {
     ResponseEntity<Object> unavailable(WorkersUnavailableException e, WebRequest request) {
         HttpHeaders headers = new HttpHeaders();
         headers.set(HttpHeaders.RETRY_AFTER, "1");
-        return problem(e, HttpStatus.SERVICE_UNAVAILABLE, CenterTerms.of(e.getMessage()), headers, request);
+        return problem(e, HttpStatus.SERVICE_UNAVAILABLE, Variables.replaceSettings(e.getMessage()), headers, request);
     }
 
     @ExceptionHandler
     @Nullable
     ResponseEntity<Object> insufficientMemory(InsufficientMemoryException e, WebRequest request) {
-        return problem(e, HttpStatus.INSUFFICIENT_STORAGE, CenterTerms.of(e.getMessage()), new HttpHeaders(), request);
+        return problem(
+                e,
+                HttpStatus.INSUFFICIENT_STORAGE,
+                Variables.replaceSettings(e.getMessage()),
+                new HttpHeaders(),
+                request);
     }
 
     @Override

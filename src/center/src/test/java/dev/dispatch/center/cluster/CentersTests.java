@@ -46,7 +46,7 @@ class CentersTests {
         assertThatThrownBy(() -> cluster.start("Gotham")).hasRootCauseInstanceOf(StartRefusedException.class);
 
         assertThat(log)
-                .contains("CITY_NAME Gotham is taken by the center at "
+                .contains("CITY_NAME Gotham is taken by the instance at "
                         + gotham.centers().self().url() + "; choose another, or leave it unset for the next free one");
 
         cluster.awaitSettled();
@@ -63,7 +63,7 @@ class CentersTests {
                 .hasRootCauseInstanceOf(StartRefusedException.class);
 
         assertThat(log)
-                .contains("DISPATCH_CLUSTER_BACKUPS is 2, but 1 at the center at "
+                .contains("DISPATCH_CLUSTER_BACKUPS is 2, but 1 at the instance at "
                         + gotham.centers().self().url());
     }
 
@@ -132,14 +132,14 @@ class CentersTests {
 
         assertThatThrownBy(() -> gotham.setDrained(metropolis, true))
                 .isInstanceOf(DrainRefusedException.class)
-                .hasMessage("Cannot drain Metropolis: DISPATCH_CLUSTER_MINIMUM_CENTERS=2 centers must stay active."
-                        + " Start or resume another center first.");
+                .hasMessage("Cannot drain Metropolis: DISPATCH_CLUSTER_MINIMUM_CENTERS=2 instances must stay active."
+                        + " Start or resume another instance first.");
 
         metropolis.crash();
         await().until(() -> gotham.centers().all().size() == 1);
 
         assertThatThrownBy(() -> gotham.registry().enlist("Robin")).isInstanceOf(WorkersUnavailableException.class);
-        assertThat(gotham.centers().shortage().orElseThrow()).startsWith("Fewer than 2 centers");
+        assertThat(gotham.centers().shortage().orElseThrow()).startsWith("Fewer than 2 instances");
     }
 
     @Test

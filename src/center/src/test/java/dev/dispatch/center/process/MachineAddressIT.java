@@ -26,7 +26,7 @@ class MachineAddressIT {
     void centerWithoutMembersSaysThatItIsAloneUntilItFindsAnother() {
         Map<String, String> settings =
                 Map.of("DISPATCH_CLUSTER_MEMBERS", "127.0.0.1", "DISPATCH_CLUSTER_NAME", "alone");
-        String warning = "Gotham finds no other center. It listens beyond loopback without DISPATCH_CLUSTER_MEMBERS";
+        String warning = "Gotham finds no other instance. It listens beyond loopback without DISPATCH_CLUSTER_MEMBERS";
 
         CenterProcess gotham = cluster.startInOwnNetwork(settings);
 

@@ -106,7 +106,7 @@ class StartIT {
                 }));
 
         CenterProcess other = cluster.start(Map.of("PORT", "0", "DISPATCH_PASSWORD", "open sesame, open sesame"));
-        assertRefused(other, "DISPATCH_PASSWORD differs from that of the center at http://localhost:");
+        assertRefused(other, "DISPATCH_PASSWORD differs from that of the instance at http://localhost:");
         assertThat(other.output() + center.output()).doesNotContain(PASSWORD).doesNotContain("sesame");
     }
 

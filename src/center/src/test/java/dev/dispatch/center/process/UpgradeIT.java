@@ -165,9 +165,9 @@ class UpgradeIT {
         assertThat(center.output())
                 .hasLineCount(1)
                 .contains(
-                        "The center at [127.0.0.1]:%d runs a version of Dispatch with another protocol"
+                        "The instance at [127.0.0.1]:%d runs a version of Dispatch with another protocol"
                                 .formatted(cluster.firstMemberPort()),
-                        "stop all centers of that version first");
+                        "stop all instances of that version first");
     }
 
     /** The center listens beyond the ports at which the centers look for each other, so it shares only their store. */

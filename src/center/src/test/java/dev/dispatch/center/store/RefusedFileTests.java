@@ -3,7 +3,7 @@ package dev.dispatch.center.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dispatch.center.settings.CenterTerms;
+import dev.dispatch.center.settings.Variables;
 import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.testing.Mount;
 import dev.dispatch.testing.Slow;
@@ -51,7 +51,7 @@ class RefusedFileTests {
         assertThatThrownBy(() -> start(file))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageStartingWith(file + " ")
-                .extracting(refusal -> CenterTerms.of(refusal.getMessage()))
+                .extracting(refusal -> Variables.replaceSettings(refusal.getMessage()))
                 .asString()
                 .contains(line)
                 .doesNotContain("\n");

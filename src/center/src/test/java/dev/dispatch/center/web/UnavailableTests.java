@@ -19,12 +19,12 @@ record UnavailableTests(Visitor visitor) {
 
         assertThat(response.statusCode()).isEqualTo(503);
         assertThat(response.headers().firstValue("Retry-After")).hasValue("1");
-        assertThat(Visitor.json(response).path("detail").asString()).contains("Fewer than 2 centers");
+        assertThat(Visitor.json(response).path("detail").asString()).contains("Fewer than 2 instances");
     }
 
     @Test
     void pageSaysThatTooFewCentersAreLeft() {
-        assertThat(visitor.page("/").body()).contains("Fewer than 2 centers are active. Superheroes take no turns");
+        assertThat(visitor.page("/").body()).contains("Fewer than 2 instances are active. Superheroes take no turns");
     }
 
     @Test
@@ -33,6 +33,6 @@ record UnavailableTests(Visitor visitor) {
 
         assertThat(visitor.form("/heroes", Map.of("name", "Waiting")).statusCode())
                 .isEqualTo(303);
-        assertThat(visitor.page("/").body()).contains("Fewer than 2 centers are active; ");
+        assertThat(visitor.page("/").body()).contains("Fewer than 2 instances are active; ");
     }
 }

@@ -5,8 +5,8 @@ import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.cluster.DrainRefusedException;
 import dev.dispatch.center.feed.AuditEntry.Action;
 import dev.dispatch.center.feed.ChangeAnnouncer;
-import dev.dispatch.center.settings.CenterTerms;
 import dev.dispatch.center.settings.CountFormat;
+import dev.dispatch.center.settings.Variables;
 import dev.dispatch.center.superhero.registry.Batches;
 import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.center.superhero.registry.NameTakenException;
@@ -163,7 +163,8 @@ record FormController(
         } catch (NameTakenException e) {
             return redirect(new FlashMessage(FormResult.NAME_TAKEN, e.name(), null, typed));
         } catch (WorkersUnavailableException e) {
-            return redirect(new FlashMessage(FormResult.REFUSED, CenterTerms.of(e.getMessage()), null, typed));
+            return redirect(
+                    new FlashMessage(FormResult.REFUSED, Variables.replaceSettings(e.getMessage()), null, typed));
         } catch (IllegalArgumentException | DrainRefusedException e) {
             return redirect(new FlashMessage(FormResult.REFUSED, String.valueOf(e.getMessage()), null, typed));
         }

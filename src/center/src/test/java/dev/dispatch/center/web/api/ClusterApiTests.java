@@ -41,7 +41,8 @@ record ClusterApiTests(Visitor program) {
 
         assertThat(refusal.statusCode()).isEqualTo(409);
         assertThat(Visitor.json(refusal).path("detail").asString())
-                .isEqualTo("Cannot drain Gotham: it is the last active center. Start or resume another center first.");
+                .isEqualTo(
+                        "Cannot drain Gotham: it is the last active instance. Start or resume another instance first.");
         assertThat(program.send("POST", center + "/resume", "").statusCode()).isEqualTo(202);
         assertThat(program.send("POST", center + "/flood", "").statusCode()).isEqualTo(404);
         assertThat(program.send("POST", centers + new UUID(0, 0) + "/drain", "").statusCode())

@@ -7,29 +7,21 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The library's messages as users of a center know them: an instance is a center, and a setting is an environment
- * variable.
- */
-public final class CenterTerms {
-    /** Only whole words, so that a path or a URL stays as it is. */
-    private static final Pattern INSTANCE = Pattern.compile("(?<=^| )(?:([Aa])n )?instance(s?)(?=$|[ ,;:]|\\.(?: |$))");
-
+/** Names the library's settings by the environment variables that users of a center set. */
+public final class Variables {
     private static final Pattern SETTING = Pattern.compile(SettingNames.of(DispatchProperties.class).stream()
             .map(name -> Pattern.quote("dispatch." + name))
             .collect(Collectors.joining("|", "(?<![\\w/])(?:", ")(?![\\w-])")));
 
-    private CenterTerms() {}
+    private Variables() {}
 
-    /** Translates a message of the library. */
-    public static String of(@Nullable String message) {
-        String withVariables =
-                SETTING.matcher(String.valueOf(message)).replaceAll(setting -> variable(setting.group()));
-        return INSTANCE.matcher(withVariables).replaceAll(word -> word.group(1) == null ? "center$2" : "$1 center$2");
+    /** Returns a message of the library with the variable in place of each setting. All other words stay. */
+    public static String replaceSettings(@Nullable String message) {
+        return SETTING.matcher(String.valueOf(message)).replaceAll(setting -> of(setting.group()));
     }
 
     /** The environment variable of a property. */
-    public static String variable(String setting) {
+    public static String of(String setting) {
         return switch (setting) {
             case "dispatch.instance-name" -> "CITY_NAME";
             case "dispatch.cluster.minimum-instances" -> "DISPATCH_CLUSTER_MINIMUM_CENTERS";
