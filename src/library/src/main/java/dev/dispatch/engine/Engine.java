@@ -2,89 +2,43 @@ package dev.dispatch.engine;
 
 import com.hazelcast.cluster.Cluster;
 import com.hazelcast.core.HazelcastInstance;
-import dev.dispatch.engine.call.FollowUpDelivery;
-import dev.dispatch.engine.call.FollowUpForwarder;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.cluster.ClusterMonitor;
-import dev.dispatch.engine.cluster.Delay;
 import dev.dispatch.engine.cluster.InstanceSurvey;
 import dev.dispatch.engine.cluster.KindPauses;
-import dev.dispatch.engine.cluster.QueryGate;
-import dev.dispatch.engine.cluster.heap.HeapBudget;
-import dev.dispatch.engine.cluster.heap.HeapSurvey;
-import dev.dispatch.engine.cluster.protocol.Acknowledgments;
-import dev.dispatch.engine.cluster.protocol.OwnerClocks;
-import dev.dispatch.engine.instances.Drain;
-import dev.dispatch.engine.instances.Gate;
 import dev.dispatch.engine.instances.GridMember;
-import dev.dispatch.engine.instances.Handover;
 import dev.dispatch.engine.instances.Instance;
 import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.instances.NameClaims;
-import dev.dispatch.engine.instances.PermitSource;
-import dev.dispatch.engine.lifecycle.MinimumInstancesLog;
-import dev.dispatch.engine.lifecycle.OutageDrain;
 import dev.dispatch.engine.lifecycle.Rehearsal;
 import dev.dispatch.engine.lifecycle.ShutdownShield;
 import dev.dispatch.engine.lifecycle.StartupLog;
-import dev.dispatch.engine.lifecycle.WorkerEvents;
 import dev.dispatch.engine.member.ClusterClock;
 import dev.dispatch.engine.member.internals.HazelcastInternals;
 import dev.dispatch.engine.member.internals.MigrationPacer;
 import dev.dispatch.engine.member.tls.PasswordKey;
 import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.metrics.TaskFailures;
-import dev.dispatch.engine.model.history.FailureGroup;
-import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.schedule.WallClock;
 import dev.dispatch.engine.overview.Overview;
 import dev.dispatch.engine.settings.EngineSettings;
-import dev.dispatch.engine.store.CrashCheck;
 import dev.dispatch.engine.store.WorkerStore;
-import dev.dispatch.engine.store.membership.Heartbeat;
 import dev.dispatch.engine.store.membership.MembershipService;
-import dev.dispatch.engine.store.outbox.writer.CurrentTransaction;
-import dev.dispatch.engine.store.tables.KindTable;
-import dev.dispatch.engine.store.tables.PauseTable;
-import dev.dispatch.engine.store.tables.WorkerImport;
-import dev.dispatch.engine.time.TaskThread;
-import dev.dispatch.engine.turn.CurrentTurn;
-import dev.dispatch.engine.turn.TurnLoop;
 import dev.dispatch.engine.turn.TurnPhases;
 import dev.dispatch.engine.turn.WorkerKind;
-import dev.dispatch.engine.turn.pool.ApplicationPool;
-import dev.dispatch.engine.turn.pool.PoolGate;
-import dev.dispatch.engine.turn.recurring.JobReconciler;
 import dev.dispatch.hook.Program;
-import dev.dispatch.hook.StoreImport;
 import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.settings.InvalidSettingsException;
-import dev.dispatch.settings.ProcessShutdown;
 import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,8 +47,6 @@ import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
-import org.springframework.scheduling.support.DelegatingErrorHandlingRunnable;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -124,25 +76,29 @@ import org.springframework.util.function.SingletonSupplier;
  */
 public final class Engine implements AopInfrastructureBean {
 
-    /** How long the start waits for a permit. That is long enough to take over from instances on crashed hosts. */
-    private static final Duration PERMIT_TIMEOUT = Duration.ofSeconds(20);
+    /** Where the engine is in its life. It only moves forward. */
+    private sealed interface State {
+        default InstanceStore store() {
+            return InstanceStore.NONE;
+        }
 
-    /** How long the start waits for the rosters that other instances load. */
-    private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(30);
+        default @Nullable Parts parts() {
+            return null;
+        }
+    }
 
-    /** How long turns wait for the application. An {@code ApplicationRunner} may never return, or wait for a turn. */
-    private static final Duration READINESS_TIMEOUT = Duration.ofSeconds(30);
+    private record New() implements State {}
 
-    /** How long a stopping instance tries to find out whether other instances stay. */
-    private static final Duration DECISION_TIMEOUT = Duration.ofSeconds(5);
+    private record Starting(InstanceStore store) implements State {}
 
-    /** How long a stopping instance goes on taking turns while its rosters migrate. */
-    private static final Duration MIGRATION_TIMEOUT = Duration.ofSeconds(30);
+    private record Running(InstanceStore store, Parts parts) implements State {}
 
-    /** How long turns may take to end after their interrupt. */
-    private static final Duration INTERRUPT_TIMEOUT = Duration.ofSeconds(2);
+    /** Begins with the stop. {@code parts} is null if the start has failed early. */
+    private record Stopped(InstanceStore store, @Nullable Parts parts) implements State {}
 
-    private static final int FORWARDING_THREADS = 2;
+    /** What exists once the kinds have started. */
+    private record Parts(
+            RunningKind.Shared shared, Overview overview, StartWait start, TurnStart turns, TurnStop stop) {}
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
@@ -156,44 +112,13 @@ public final class Engine implements AopInfrastructureBean {
     /** First called at the start, because the registry of meters may depend on beans that inject {@code Workers}. */
     private final Supplier<TaskFailures> failures;
 
-    /** Starts no thread before the first follow-up. After the stop, the next owners of the rosters forward the rest. */
-    private final ScheduledExecutorService forwarding = new ScheduledThreadPoolExecutor(
-            FORWARDING_THREADS,
-            new CustomizableThreadFactory("worker-follow-ups-"),
-            new ThreadPoolExecutor.DiscardPolicy());
+    private final RunningKinds kinds;
 
-    /** The kinds that the application has {@linkplain #add added}, in the order of their names. */
-    private final Map<String, KindClient<?>> declared = new ConcurrentSkipListMap<>();
-
-    /** All kinds that run here, by name. Besides the declared kinds, those are the {@link ForeignKinds}. */
-    private final Map<String, RunningKind> kinds = new ConcurrentHashMap<>();
-
-    // The start sets these in this order. The first two stay empty without a store, and the last two without kinds
-    private volatile Optional<WorkerStore> store = Optional.empty();
-    private volatile Optional<MembershipService> membership = Optional.empty();
-    private volatile @Nullable GridMember member;
-    private volatile RunningKind.@Nullable Shared shared;
-    private volatile Optional<ClusterMonitor> monitor = Optional.empty();
-    private volatile Optional<ForeignKinds> foreignKinds = Optional.empty();
-
-    // The join sets these
-    private volatile @Nullable Overview overview;
-    private volatile @Nullable TaskThread background;
-
+    private volatile State state = new New();
     private volatile Consumer<Object> programListener = event -> {};
 
-    private volatile boolean isRunning;
-    private volatile boolean isStopped;
+    /** The instance can break in each state. */
     private volatile boolean needsRestart;
-
-    /** Whether the start no longer waits for the workers. */
-    private volatile boolean isWaitOver;
-
-    /** True from {@link #takeTurnsWhenReady} until {@link #endTurns}. */
-    private volatile boolean mayTakeTurns;
-
-    /** True from the join until the turns begin. Guarded by this object. */
-    private boolean turnsAreWaiting;
 
     /**
      * Reads the settings, and starts nothing.
@@ -208,6 +133,7 @@ public final class Engine implements AopInfrastructureBean {
                 new EngineSettings(application, program.map(Program::properties).orElse(null));
         this.memberSetup = new MemberSetup(application, settings, loggers);
         this.failures = SingletonSupplier.of(() -> new TaskFailures(Meters.of(application)));
+        this.kinds = new RunningKinds(application, settings, clock);
     }
 
     /**
@@ -215,7 +141,7 @@ public final class Engine implements AopInfrastructureBean {
      */
     public <S> Workers<S> add(WorkerKind<S> kind) {
         KindClient<S> client = new KindClient<>(kind, clock);
-        declared.put(kind.name(), client);
+        kinds.declared.put(kind.name(), client);
         return client.bean();
     }
 
@@ -227,86 +153,65 @@ public final class Engine implements AopInfrastructureBean {
      * @throws StartRefusedException if the settings do not fit the store or the cluster, or the process stops meanwhile
      */
     public void start() {
-        if (isStopped) {
+        if (state instanceof Stopped) {
             throw new StartRefusedException(
                     "Dispatch cannot start again after a stop of its application context; start a new process. Checkpoint and restore is not supported");
         }
         startup.during(() -> {
-            openStore(settings.properties()); // on this thread, because it can create beans of the application
+            // First, because instances can find each other through the store. On this thread, because it can create
+            // beans of the application
+            InstanceStore store =
+                    InstanceStore.open(application, settings, program.isPresent(), kinds.declared, failures.get());
+            state = new Starting(store);
             ShutdownShield.start(() -> {
+                Parts parts = joinCluster(store);
                 try {
-                    DispatchProperties properties = settings.bindAgain();
-                    startMember(properties);
-                    startKinds(properties);
-                    joinCluster();
-                } catch (RuntimeException | Error e) {
-                    undoStart();
+                    // Gives up without a permit, so that the web server starts and can report the reason
+                    parts.start().await();
+                } catch (StartRefusedException e) {
+                    stopInOrder();
                     throw e;
                 }
-                isRunning = true;
-                awaitWorkersOrGiveUp();
-                warmUp();
-                enlistJobs();
+                warmUp(parts.shared());
+                startup.waitsFor(() -> "the recurring jobs to be enlisted");
+                parts.turns().enlistJobs();
             });
         });
     }
 
     /**
-     * Opens the store, and begins the heartbeat by which the store knows this instance. This step is first, because
-     * instances can find each other through the store. A database that does not answer is tried again later.
+     * Starts the member and the kinds, and announces this instance to the others. Its promotion to a data member, which
+     * brings it a share of the rosters, is deferred until it takes turns. It is promoted at once if the cluster needs
+     * it, or if a program starts together with its cluster.
      */
-    private void openStore(DispatchProperties properties) {
+    private Parts joinCluster(InstanceStore store) {
+        GridMember member = null;
         try {
-            // A program names its cluster on purpose, so a new name is no sign of a renamed application
-            store = WorkerStore.open(
-                    properties,
-                    program.isPresent() ? Map.of() : declarations(),
-                    settings.usesApplicationDatabase() ? application.getBeanFactory() : null,
-                    findImport(),
-                    failures.get());
-            if (settings.hasDefaultStore()) {
-                store.ifPresent(WorkerStore::requireLasting);
+            DispatchProperties properties = settings.bindAgain();
+            member = startMember(properties, store);
+            member.acceptAnnouncements();
+            HazelcastInstance hazelcast = member.hazelcast();
+            MigrationPacer.install(hazelcast, properties.cluster().backups(), member.instances()::membershipView);
+            store.membership().ifPresent(service -> service.start(hazelcast));
+            Parts parts = startKinds(member, store, properties);
+            state = new Running(store, parts);
+            // An application may take minutes to get ready, but a program is quick. So it need not wait in a cold start
+            if (program.isEmpty()
+                    || HazelcastInternals.ageOfCluster(hazelcast).compareTo(MigrationPacer.COLD_START) > 0) {
+                member.drain().deferPromotion();
             }
-            if (isIsolated()) {
-                store.ifPresent(WorkerStore::isolate); // it gets no member list, so it waits for no other instance
-            } else if (store.isPresent()) {
-                // Tests with cluster names of their own may keep the same kinds in one store
-                Set<String> exclusiveKinds = settings.test().isTest() ? Set.of() : Set.copyOf(declared.keySet());
-                Heartbeat heartbeat = Heartbeat.inThisProcess(
-                        properties.cluster().name(),
-                        exclusiveKinds,
-                        settings.isCallerOnly(),
-                        store.get().instanceTable());
-                var service = new MembershipService(heartbeat, properties, failures.get());
-                membership = Optional.of(service);
-                service.reportAnswersTo(store.get().status()::onHeartbeat);
-                store.get().checkRoutes(service.process(), service::lastHeartbeat);
-            }
-        } catch (RuntimeException e) {
-            closeStore();
-            ProcessShutdown.refuseStartIfInProgress();
+            member.join();
+            store.membership().ifPresent(MembershipService::allowResets);
+            parts.turns().startBackground();
+            return parts;
+        } catch (RuntimeException | Error e) {
+            state = new Stopped(store, state.parts());
+            leaveCluster(member);
+            store.workers().ifPresent(WorkerStore::abort); // the last save would only wait, and log an error
+            kinds.stop(store);
+            store.close();
             throw e;
         }
-    }
-
-    private Map<String, KindTable.Declaration> declarations() {
-        return declared.values().stream()
-                .map(KindClient::kind)
-                .collect(Collectors.toMap(
-                        WorkerKind::name,
-                        kind -> new KindTable.Declaration(
-                                kind.codec().javaType().getRawClass(), kind.isNamedAfterBean())));
-    }
-
-    @SuppressWarnings("unchecked") // the bean has the states of the kind that it names
-    private <S> @Nullable WorkerImport<S> findImport() {
-        StoreImport<S> source = application.getBeanProvider(StoreImport.class).getIfAvailable();
-        if (source == null) {
-            return null;
-        }
-        var kind = (WorkerKind<S>)
-                Objects.requireNonNull(declared.get(source.kind())).kind();
-        return new WorkerImport<>(source, kind::write, InstantSource.system());
     }
 
     /**
@@ -314,16 +219,17 @@ public final class Engine implements AopInfrastructureBean {
      * which reaches the rosters of the others but holds none itself. So the cluster loses nothing if one of the next
      * steps refuses the start.
      */
-    private void startMember(DispatchProperties properties) {
-        startup.waitsFor(
-                () -> membership.filter(MembershipService::awaitsDatabase).isPresent()
+    private GridMember startMember(DispatchProperties properties, InstanceStore store) {
+        startup.waitsFor(() ->
+                store.membership().filter(MembershipService::awaitsDatabase).isPresent()
                         ? "the database, where the instances find each other"
                         : "this instance to find or form the cluster "
                                 + properties.cluster().name());
         PasswordKey password = new PasswordKey(properties);
-        List<WorkerKind<?>> own =
-                declared.values().stream().<WorkerKind<?>>map(KindClient::kind).toList();
-        HazelcastInstance hazelcast = memberSetup.start(properties, password, own, membership);
+        List<WorkerKind<?>> own = kinds.declared.values().stream()
+                .<WorkerKind<?>>map(KindClient::kind)
+                .toList();
+        HazelcastInstance hazelcast = memberSetup.start(properties, password, own, store.membership());
         try {
             NameClaims claims = new NameClaims(
                     hazelcast,
@@ -331,272 +237,65 @@ public final class Engine implements AopInfrastructureBean {
                     properties,
                     program.map(Program::instanceNames).orElse(List.of()));
             InstantSource clusterClock = ClusterClock.of(hazelcast, properties);
-            member = new GridMember(
-                    claims, clusterClock, failures.get(), this::permits, this::isIdle, this::onMemberEvent);
+            return new GridMember(
+                    claims, clusterClock, failures.get(), store::permits, kinds::isIdle, this::onMemberEvent);
         } catch (RuntimeException | Error e) {
             hazelcast.shutdown();
             throw e;
         }
-        member().acceptAnnouncements();
-        MigrationPacer.install(hazelcast, properties.cluster().backups(), instances()::membershipView);
-        membership.ifPresent(service -> service.start(hazelcast));
     }
 
-    /**
-     * With a store, an instance may act only while it has a <em>permit</em>: the member list in the store must name it.
-     * So only one side of a network split goes on.
-     */
-    private PermitSource permits() {
-        return membership.isPresent() ? membership.get().permits() : PermitSource.ALWAYS;
-    }
-
-    /**
-     * Starts the turn loop of each kind, and the loop that loads and saves all kinds. They must run before rosters
-     * arrive, or the turns in those rosters would be late. The {@code Workers} beans work from here on.
-     */
-    private void startKinds(DispatchProperties properties) {
+    private Parts startKinds(GridMember member, InstanceStore store, DispatchProperties properties) {
         startup.waitsFor(() -> "the cluster to accept this instance and its kinds");
-        RunningKind.Shared parts = buildSharedParts(properties);
-        shared = parts;
-        parts.directory().warnOfMissingKinds();
-        declared.forEach((name, client) -> kinds.put(name, new RunningKind(client, parts)));
-        // All kinds have their rosters at the same instances, so one monitor serves them all
-        monitor = kinds.values().stream()
-                .findAny()
-                .map(any -> ClusterMonitor.start(
-                        hazelcast(), any.replicas(), clock, failures.get().of("cluster-watch")));
-        runningOwnKinds().forEach(kind -> {
-            kind.open();
-            kind.start(monitor.orElseThrow());
-        });
-        store.ifPresent(opened -> {
-            monitor.ifPresent(cluster -> cluster.subscribe(opened.commitLoop()::requestReview));
-            opened.start();
-        });
-        foreignKinds = monitor.map(cluster -> new ForeignKinds(kinds, parts, cluster));
-        foreignKinds.ifPresent(ForeignKinds::start);
-        logStart(properties);
-    }
-
-    private RunningKind.Shared buildSharedParts(DispatchProperties properties) {
-        HazelcastInstance hazelcast = hazelcast();
-        InstantSource clusterClock = member().clusterClock();
-        // Without turns, the application has its connection pools to itself
-        List<PoolGate> gates = settings.isCallerOnly()
-                ? List.of()
-                : ApplicationPool.findAll(application.getBeanFactory()).stream()
-                        .map(pool -> new PoolGate(pool, clock))
-                        .toList();
-        KindPauses pauses = findPauses();
-        new OwnerClocks(clock, clusterClock).registerAt(hazelcast);
-        var rosters = new KindView<>(kinds, RunningKind::rosters);
-        HeapSurvey heaps = new HeapSurvey(
-                instances(), rosters, 1 + properties.cluster().backups(), CurrentTurn::bytesOfAllFollowUps);
-        HeapBudget heap = new HeapBudget(heaps::measure, System::nanoTime);
-        Acknowledgments acknowledgments =
-                Acknowledgments.register(hazelcast, instances().process());
-        Map<String, KindClient<?>> clients = new KindView<>(kinds, RunningKind::client);
-        FollowUpForwarder followUps = new FollowUpForwarder(
-                new FollowUpDelivery(clients::get, clock),
-                this::forwardLater,
-                failures.get().of("follow-ups"));
-        CrashCheck crashes = membership.map(MembershipService::crashCheck).orElse(CrashCheck.NONE);
-        var stored = new WorkerStore.Kinds(rosters, clients, new KindView<>(kinds, kind -> kind.keepEnded));
-        store.ifPresent(opened -> opened.connect(hazelcast, instances(), acknowledgments, heap, crashes, stored));
-        InstanceSurvey survey =
-                new InstanceSurvey(hazelcast, this::ownDelays, this::ownFailedCalls, this::forgetOwnFailedCalls);
-        return new RunningKind.Shared(
-                member(),
-                properties,
-                clock,
-                failures.get(),
-                new KindClient.Context(
-                        store,
-                        heap,
-                        acknowledgments,
-                        followUps,
-                        gates,
-                        CurrentTransaction.mayBeReactive(application.getBeanFactory()),
-                        () -> clusterKinds().values(),
-                        survey::forgetFailedCalls,
-                        new QueryGate()),
-                pauses,
-                new KindDirectory(hazelcast.getCluster(), this::isListed),
-                survey,
-                new WorkerEvents(application, failures.get().of("worker-events")));
-    }
-
-    /** An isolated test has no heartbeat, so it neither obeys nor changes the pauses in its store. */
-    private KindPauses findPauses() {
-        Optional<PauseTable> table = membership.flatMap(any -> store).map(WorkerStore::pauses);
-        KindPauses pauses = new KindPauses(
-                hazelcast(), member().clusterClock(), change -> table.ifPresent(stored -> stored.write(change)));
-        membership.ifPresentOrElse(service -> service.keepCurrent(pauses), pauses::keepInMemory);
-        return pauses;
-    }
-
-    private void logStart(DispatchProperties properties) {
-        Cluster cluster = hazelcast().getCluster();
+        RunningKind.Shared shared = kinds.start(member, store, properties, failures.get());
+        Cluster cluster = member.hazelcast().getCluster();
         log.info(
                 "{} {} the workers of {} in the cluster {}, at {}; other instances: {}; store: {}",
-                instances().self().name(),
+                member.instances().self().name(),
                 settings.isCallerOnly() ? "only calls" : "runs",
-                String.join(", ", declared.keySet()),
+                String.join(", ", kinds.declared.keySet()),
                 properties.cluster().name(),
                 cluster.getLocalMember().getAddress(),
                 cluster.getMembers().size() - 1,
-                store.map(WorkerStore::place).orElse("none"));
-    }
-
-    /**
-     * Announces this instance to the others. Its promotion to a data member, which brings it a share of the rosters, is
-     * deferred until it {@linkplain #takeTurns takes turns}. It is promoted at once if the cluster needs it, or if a
-     * program starts together with its cluster.
-     */
-    private void joinCluster() {
-        overview = new Overview(
-                hazelcast(), instances(), member().aloneCheck(), store, membership, shared().events()::publish);
-        // An application may take minutes to get ready, but a program is quick. So it need not wait in a cold start
-        if (program.isEmpty()
-                || HazelcastInternals.ageOfCluster(hazelcast()).compareTo(MigrationPacer.COLD_START) > 0) {
-            drain().deferPromotion();
-        }
-        member().join();
-        membership.ifPresent(MembershipService::allowResets);
-        startBackground();
-    }
-
-    private synchronized void startBackground() {
-        background = new TaskThread("worker-schedules-", true, failures.get().of("schedules"));
-        turnsAreWaiting = true;
-        repeat(new MinimumInstancesLog(instances()), MinimumInstancesLog.INTERVAL);
-        int minimum = shared().properties().cluster().minimumInstances();
-        store.ifPresent(opened -> repeat(
-                new OutageDrain(opened.status(), overview(), heap(), drain(), minimum, System::nanoTime),
-                OutageDrain.INTERVAL));
-    }
-
-    /** Stops what a failed start has started. It skips the last save, which would only wait, and log an error. */
-    private void undoStart() {
-        leaveCluster();
-        store.ifPresent(WorkerStore::abort);
-        stopKinds();
-        closeStore();
-    }
-
-    /**
-     * Waits for the workers, but gives up without a permit, so that the web server starts and can report the reason.
-     */
-    private void awaitWorkersOrGiveUp() {
-        try {
-            awaitPermitAndLoad();
-        } catch (StartRefusedException e) {
-            stopInOrder();
-            throw e;
-        }
-    }
-
-    /**
-     * Waits for the permit, for the promotion if one is due, and for the load. Returns early if the permit times out.
-     */
-    private void awaitPermitAndLoad() {
-        startup.waitsFor(() -> {
-            String reason = gate().closedReason();
-            return "permission to act" + (reason == null ? "" : ". " + reason);
-        });
-        if (!membership.map(service -> service.awaitPermit(PERMIT_TIMEOUT)).orElse(true)) {
-            return;
-        }
-        // Without a permit here, the database has never answered. The application then starts without its workers
-        if (gate().permit().isGranted()) {
-            startup.waitsFor(() -> "the cluster to give this instance its share of the workers");
-            drain().awaitJoined();
-            store.ifPresent(this::awaitLoaded);
-        }
-        isWaitOver = true;
-    }
-
-    /** Waits until all rosters are loaded, so that an {@code ApplicationRunner} finds all its workers. */
-    private void awaitLoaded(WorkerStore opened) {
-        startup.waitsFor(() -> "the workers to load from the store");
-        opened.awaitLoaded();
-        // Other instances may still load: all workers after a full stop, or their share of a new kind
-        long start = System.nanoTime();
-        while (System.nanoTime() - start < LOAD_TIMEOUT.toNanos()
-                && mayOthersLoad(opened)
-                && !kinds.values().stream().allMatch(kind -> kind.rosters().wereLoaded())) {
-            // If the others cannot load all workers, they need the heap of this instance
-            kinds.values().forEach(kind -> kind.onHeapShortage(drain()::allowPromotion));
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-        }
-    }
-
-    /** False if the store is away, or if this instance holds no rosters and too few others run. */
-    private boolean mayOthersLoad(WorkerStore opened) {
-        return (state() == Instance.State.JOINING || opened.status().isProgressing(System.nanoTime()))
-                && (state() != Instance.State.DRAINED || gate().hasEnoughInstances());
+                store.workers().map(WorkerStore::place).orElse("none"));
+        Overview overview = new Overview(
+                member.hazelcast(),
+                member.instances(),
+                member.aloneCheck(),
+                store.workers(),
+                store.membership(),
+                shared.events()::publish);
+        StartWait wait = new StartWait(store, member, kinds, startup);
+        return new Parts(
+                shared,
+                overview,
+                wait,
+                new TurnStart(kinds, shared, overview, wait, settings.isCallerOnly()),
+                new TurnStop(member, kinds, settings.stopTimeout()));
     }
 
     /**
      * Loads the classes that turns need while this instance waits for its promotion, so that its first turns are not
      * late.
      */
-    private void warmUp() {
-        if (state() == Instance.State.JOINING && gate().isOpen()) {
+    private void warmUp(RunningKind.Shared shared) {
+        if (instances().self().state() == Instance.State.JOINING
+                && instances().gate().isOpen()) {
             try {
                 // Otherwise the first call would measure the heaps, and wait for the rosters that are moving
-                var _ = heap().measure();
-                new Rehearsal(hazelcast(), clock).run();
+                var _ = shared.calls().heap().measure();
+                new Rehearsal(member().hazelcast(), clock).run();
             } catch (RuntimeException e) {
                 failures.get().of("warm-up").handleError(e);
             }
         }
     }
 
-    /** Each {@code @Recurring} method is a worker. This step enlists those workers, and keeps them enlisted. */
-    private void enlistJobs() {
-        if (settings.isCallerOnly()) {
-            return;
-        }
-        startup.waitsFor(() -> "the recurring jobs to be enlisted");
-        declared.values().stream().filter(client -> client.kind().isRecurring()).forEach(jobs -> {
-            Runnable reconciler = new DelegatingErrorHandlingRunnable(
-                    new JobReconciler(
-                            jobs.bean(),
-                            jobs.kind().jobNames(),
-                            shared().directory()::jobsByMember,
-                            () -> Instant.ofEpochMilli(instances().clusterTime())),
-                    failures.get().of("jobs"));
-            if (gate().isOpen()) {
-                reconciler.run(); // so that an ApplicationRunner finds the jobs
-            }
-            repeat(reconciler, JobReconciler.TICK);
-        });
-    }
-
     // ---- Turns
 
-    /**
-     * Lets the scheduled turns begin. Until they do, the loops handle only the messages that a caller waits for.
-     *
-     * @param reportsReadiness whether the application will call {@link #onReady}. Otherwise the turns begin at once
-     */
+    /** See {@link TurnStart#beginWhenReady}. */
     public void takeTurnsWhenReady(boolean reportsReadiness) {
-        if (settings.isCallerOnly()) {
-            return;
-        }
-        mayTakeTurns = true;
-        if (background().isStopped()) {
-            // Spring resumes the paused context of a test. Other tests may have changed jobs and schedules meanwhile
-            startBackground();
-            enlistJobs();
-            ownPhases().forEach(TurnPhases::cancelStop);
-            takeTurns();
-        } else if (reportsReadiness) {
-            var _ = background().schedule(this::onReadinessTimeout, READINESS_TIMEOUT);
-        } else {
-            takeTurns();
-        }
+        parts().turns().beginWhenReady(reportsReadiness);
     }
 
     /**
@@ -606,41 +305,19 @@ public final class Engine implements AopInfrastructureBean {
      * @throws StartRefusedException if living instances keep this one out for some minutes
      */
     public void awaitWorkers() {
-        if (background != null) {
+        Parts parts = state.parts();
+        if (parts != null) {
             startup.during(() -> ShutdownShield.start(() -> {
-                while (!isWaitOver) {
-                    awaitPermitAndLoad();
+                while (!parts.start().isOver()) {
+                    parts.start().await();
                 }
             }));
         }
     }
 
     public void onReady() {
-        if (mayTakeTurns) {
-            takeTurns();
-        }
-    }
-
-    private synchronized void onReadinessTimeout() {
-        if (!turnsAreWaiting) {
-            return;
-        }
-        if (!isWaitOver && !gate().permit().isGranted()) {
-            // The engine itself keeps the application from getting ready
-            var _ = background().schedule(this::onReadinessTimeout, READINESS_TIMEOUT);
-        } else {
-            log.warn(
-                    "The application is not ready after {} s; turns begin all the same", READINESS_TIMEOUT.toSeconds());
-            takeTurns();
-        }
-    }
-
-    /** Asks for this instance's share of the rosters, and runs what is due in them. */
-    private synchronized void takeTurns() {
-        if (turnsAreWaiting) {
-            turnsAreWaiting = false;
-            drain().allowPromotion();
-            runningOwnKinds().forEach(kind -> kind.takeTurns(background()));
+        if (mayTakeTurns()) {
+            parts().turns().begin();
         }
     }
 
@@ -651,8 +328,8 @@ public final class Engine implements AopInfrastructureBean {
      * could pause its worker as the cause of those crashes. Does not wait.
      */
     public void announceStop() {
-        membership.ifPresent(MembershipService::announceStop);
-        ownPhases().forEach(TurnPhases::announceStop);
+        state.store().membership().ifPresent(MembershipService::announceStop);
+        kinds.phases().forEach(TurnPhases::announceStop);
     }
 
     /**
@@ -661,53 +338,9 @@ public final class Engine implements AopInfrastructureBean {
      */
     public void endTurns() {
         ShutdownShield.stop(() -> {
-            mayTakeTurns = false;
-            stopBackground();
-            ownPhases().forEach(TurnPhases::beginStop);
-            handOverRosters();
-            ownPhases().forEach(TurnPhases::endTurns);
-            awaitRunningTurns();
-            ownPhases().forEach(TurnPhases::answerCallsOnly);
+            parts().turns().stop();
+            parts().stop().endTurns();
         });
-    }
-
-    private synchronized void stopBackground() {
-        turnsAreWaiting = false;
-        background().abort();
-    }
-
-    /**
-     * The instance goes on taking turns while its rosters migrate, so a worker waits only for the migration of its own
-     * roster. If too few instances stay, the rosters remain here until the last save.
-     */
-    private void handOverRosters() {
-        Handover handover = member().handover();
-        BooleanSupplier mayAct = () -> isMemberRunning()
-                && gate().hasEnoughInstances()
-                && !gate().permit().isDenied();
-        if (mayAct.getAsBoolean() && await(handover.begin()::isDone, DECISION_TIMEOUT, mayAct)) {
-            await(() -> !handover.isInProgress(), MIGRATION_TIMEOUT, mayAct);
-        }
-    }
-
-    /**
-     * Gives the running turns some time, 10 s by default, and interrupts the rest. Other instances repeat interrupted
-     * turns at once.
-     */
-    private void awaitRunningTurns() {
-        Duration timeout = settings.stopTimeout();
-        // With too few instances, rosters accept no results, so the turns would be repeated anyway
-        if (member().handover().drainWhile(() -> await(this::haveTurnsEnded, timeout, gate()::hasEnoughInstances))) {
-            return;
-        }
-        log.warn(
-                "Interrupting any turns that still run; {} gives them up to {} s",
-                EngineSettings.STOP_TIMEOUT,
-                timeout.toSeconds());
-        ownPhases().forEach(TurnPhases::interruptTurns);
-        if (!await(this::haveTurnsEnded, INTERRUPT_TIMEOUT, () -> true)) {
-            log.warn("Some turns have not ended, or their results are not delivered; other instances repeat them");
-        }
     }
 
     /**
@@ -719,43 +352,25 @@ public final class Engine implements AopInfrastructureBean {
     }
 
     private void stopInOrder() {
-        isRunning = false;
-        stopBackground();
-        // Spring has waited for the callers of the messages that still run, so those messages get little time
-        ownPhases().forEach(TurnPhases::endTurns);
-        if (!await(this::haveTurnsEnded, INTERRUPT_TIMEOUT, gate()::isOpen)) {
-            ownPhases().forEach(TurnPhases::interruptTurns);
-        }
+        InstanceStore store = state.store();
+        Parts parts = parts();
+        state = new Stopped(store, parts);
+        parts.turns().stop();
+        parts.stop().endCalls();
         if (settings.isCallerOnly()) {
-            store.ifPresent(WorkerStore::abort); // it holds no rosters, so it has nothing to save
+            store.workers().ifPresent(WorkerStore::abort); // it holds no rosters, so it has nothing to save
         }
         // Tells the others that this instance leaves. If it is the last active one, it first resumes a drained instance
         member().handover().prepareLastSave();
-        stopKinds();
-        leaveCluster();
+        kinds.stop(store);
+        leaveCluster(member());
         // The store closes last. While this instance holds rosters, the others need its heartbeat in the store to agree
         // on a new member list
-        closeStore();
-    }
-
-    /**
-     * Refuses all further commands, stops the loops, and saves for the last time. Turns must have ended, because they
-     * may send commands.
-     */
-    private void stopKinds() {
-        foreignKinds.ifPresent(ForeignKinds::stop);
-        kinds.values().forEach(kind -> kind.client().refuse("This instance is stopping, and accepts no more calls"));
-        forwarding.shutdownNow();
-        kinds.values()
-                .forEach(RunningKind::stop); // waits for running commands, because the last save must contain them
-        monitor.ifPresent(ClusterMonitor::stop);
-        store.ifPresent(WorkerStore::stop); // the last save
-        kinds.values().forEach(RunningKind::close);
+        store.close();
     }
 
     /** Migrates any remaining rosters, and shuts the member down. */
-    private void leaveCluster() {
-        isStopped = true;
+    private void leaveCluster(@Nullable GridMember member) {
         try (GridMember leaving = member) {
             if (leaving != null) {
                 leaving.announceStop();
@@ -764,28 +379,7 @@ public final class Engine implements AopInfrastructureBean {
         } catch (RuntimeException | Error e) {
             log.warn("Could not leave the cluster gracefully; this instance stops anyway", e);
         }
-        Optional.ofNullable(shared).ifPresent(parts -> parts.events().close());
-    }
-
-    private void closeStore() {
-        membership.ifPresent(MembershipService::stop);
-        store.ifPresent(WorkerStore::close);
-    }
-
-    private boolean haveTurnsEnded() {
-        return ownPhases().allMatch(TurnPhases::haveTurnsEnded);
-    }
-
-    /** Returns false after the timeout, or as soon as waiting has become useless. */
-    private boolean await(BooleanSupplier condition, Duration timeout, BooleanSupplier isWorthWaiting) {
-        long start = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            if (!isMemberRunning() || !isWorthWaiting.getAsBoolean() || System.nanoTime() - start > timeout.toNanos()) {
-                return false;
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
-        }
-        return true;
+        kinds.closeEvents();
     }
 
     // ---- Failure of this instance
@@ -803,11 +397,8 @@ public final class Engine implements AopInfrastructureBean {
             requestRestart(refusal);
         } else if (event instanceof AvailabilityChangeEvent<?> change && change.getState() == LivenessState.BROKEN) {
             // The member has ended by itself, such as after an OutOfMemoryError. Other instances repeat its turns
-            forwarding.shutdownNow();
-            kinds.values()
-                    .forEach(kind ->
-                            kind.abort("This instance has left its cluster, and needs a restart; use another one"));
-            membership.ifPresent(MembershipService::stop);
+            kinds.abort("This instance has left its cluster, and needs a restart; use another one");
+            state.store().membership().ifPresent(MembershipService::stop);
             log.error("No workers run here until the application is started again");
             requestRestart(this);
         } else {
@@ -820,72 +411,28 @@ public final class Engine implements AopInfrastructureBean {
         AvailabilityChangeEvent.publish(application, cause, LivenessState.BROKEN);
     }
 
-    // ---- What the shared parts ask about the kinds
-
-    private Stream<RunningKind> runningOwnKinds() {
-        return declared.keySet().stream().map(kinds::get).filter(Objects::nonNull);
-    }
-
-    private Stream<TurnLoop<?>> ownLoops() {
-        return runningOwnKinds().map(RunningKind::loop);
-    }
-
-    private Stream<TurnPhases> ownPhases() {
-        return ownLoops().map(TurnLoop::phases);
-    }
-
-    private boolean isIdle() {
-        return ownLoops().allMatch(TurnLoop::isIdle);
-    }
-
-    private List<Delay> ownDelays() {
-        return ownLoops().flatMap(loop -> loop.delay().stream()).toList();
-    }
-
-    private List<FailureGroup> ownFailedCalls(String name) {
-        RunningKind kind = kinds.get(name);
-        return kind != null && kind.hasBean() ? kind.loop().failedCalls() : List.of();
-    }
-
-    private void forgetOwnFailedCalls(String name, NameFilter workers) {
-        RunningKind kind = kinds.get(name);
-        if (kind != null) {
-            kind.loop().forgetFailedCalls(workers.matcher());
-        }
-    }
-
-    private void forwardLater(Runnable task, Duration delay) {
-        var _ = forwarding.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
-    }
-
-    private boolean isListed(UUID process) {
-        return membership.map(service -> service.isListed(process)).orElse(true);
-    }
-
     // ---- For Spring's phases, the health and the console
 
     /** The kinds whose beans this instance has, in the order of their names. */
     public Map<String, KindClient<?>> ownKinds() {
-        return Collections.unmodifiableMap(declared);
+        return Collections.unmodifiableMap(kinds.declared);
     }
 
     /** The kinds of all instances, in the order of their names. */
     public Map<String, KindClient<?>> clusterKinds() {
-        Map<String, KindClient<?>> all = new TreeMap<>(declared);
-        kinds.values().stream().filter(RunningKind::isDeployed).forEach(kind -> all.put(kind.name(), kind.client()));
-        return all;
+        return kinds.clusterKinds();
     }
 
     public RunningKind kind(String name) {
-        return started(kinds.get(name));
+        return started(kinds.find(name));
     }
 
     public boolean isRunning() {
-        return isRunning;
+        return state instanceof Running;
     }
 
     public boolean mayTakeTurns() {
-        return mayTakeTurns;
+        return state instanceof Running running && running.parts().turns().mayTakeTurns();
     }
 
     /** Whether this instance has left its cluster, or was refused by it, while its application still runs. */
@@ -900,7 +447,7 @@ public final class Engine implements AopInfrastructureBean {
 
     /** Empty without a store, and before the start. */
     public Optional<WorkerStore> store() {
-        return store;
+        return state.store().workers();
     }
 
     public Instances instances() {
@@ -908,7 +455,7 @@ public final class Engine implements AopInfrastructureBean {
     }
 
     public Overview overview() {
-        return started(overview);
+        return parts().overview();
     }
 
     public InstanceSurvey survey() {
@@ -920,43 +467,15 @@ public final class Engine implements AopInfrastructureBean {
     }
 
     GridMember member() {
-        return started(member);
-    }
-
-    private HazelcastInstance hazelcast() {
-        return member().hazelcast();
-    }
-
-    private boolean isMemberRunning() {
-        return hazelcast().getLifecycleService().isRunning();
-    }
-
-    private Instance.State state() {
-        return instances().self().state();
-    }
-
-    private Gate gate() {
-        return instances().gate();
-    }
-
-    private Drain drain() {
-        return member().drain();
+        return shared().member();
     }
 
     RunningKind.Shared shared() {
-        return started(shared);
+        return parts().shared();
     }
 
-    private HeapBudget heap() {
-        return shared().calls().heap();
-    }
-
-    private TaskThread background() {
-        return started(background);
-    }
-
-    private void repeat(Runnable task, Duration pause) {
-        var _ = background().repeat(task, Duration.ZERO, pause);
+    private Parts parts() {
+        return started(state.parts());
     }
 
     private static <T> T started(@Nullable T part) {

@@ -78,7 +78,7 @@ public final class EngineInternals {
     }
 
     public static GridMember gridMember(ApplicationContext application) {
-        return field(engine(application), "member", GridMember.class);
+        return Objects.requireNonNull(ReflectionTestUtils.<GridMember>invokeMethod(engine(application), "member"));
     }
 
     public static NameClaims claims(ApplicationContext application) {

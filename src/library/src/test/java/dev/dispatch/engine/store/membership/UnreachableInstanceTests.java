@@ -80,7 +80,7 @@ class UnreachableInstanceTests {
         }
         Object engine = Objects.requireNonNull(
                 instance.getBeanFactory().getSingleton(instance.getBeanNamesForType(Engine.class, false, false)[0]));
-        Object service = ((Optional<?>) field(engine, "membership")).orElseThrow();
+        Object service = ((Optional<?>) field(field(field(engine, "state"), "store"), "membership")).orElseThrow();
         Heartbeat heartbeat = (Heartbeat) field(service, "heartbeat");
         MembershipSnapshot read = heartbeat.latest().orElseThrow();
         ReflectionTestUtils.setField(
