@@ -1,14 +1,9 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.tables.FencedTable;
-import java.time.InstantSource;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -26,19 +21,19 @@ final class Housekeeping {
     /** One sort of work, with its own pace. So a table that fails does not keep the others from shrinking. */
     private final class Job {
         final FencedTable.Cleanup cleanup;
-        final IntervalTimer next = new IntervalTimer(nanoTime);
+        final IntervalTimer next = new IntervalTimer(context.nanoTime);
         int rows = MAX_ROWS;
 
         Job(FencedTable.Cleanup cleanup) {
             this.cleanup = cleanup;
         }
 
-        void run(Set<RosterId> loaded) {
-            long start = nanoTime.getAsLong();
+        void run() {
+            long start = context.nanos();
             try {
-                boolean hasMore = cleanup.runBatch(loaded, rows, clock.millis());
+                boolean hasMore = cleanup.runBatch(context.owned.loaded(), rows, context.clock.millis());
                 // A pause as long as the batch leaves half of the time to saves
-                next.restart(hasMore ? TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - start) : INTERVAL_MILLIS);
+                next.restart(hasMore ? TimeUnit.NANOSECONDS.toMillis(context.nanos() - start) : INTERVAL_MILLIS);
                 rows = hasMore ? Math.min(MAX_ROWS, rows + 1) : MAX_ROWS;
             } catch (StoreException e) {
                 boolean mayBeTooLarge = rows > 1;
@@ -50,26 +45,25 @@ final class Housekeeping {
         }
     }
 
-    private final InstantSource clock;
-    private final LongSupplier nanoTime;
+    private final LoopContext context;
     private final List<Job> jobs;
 
-    Housekeeping(FencedTable table, InstantSource clock, LongSupplier nanoTime) {
-        this.clock = clock;
-        this.nanoTime = nanoTime;
-        this.jobs = table.cleanups().stream().map(Job::new).toList();
+    Housekeeping(LoopContext context) {
+        this.context = context;
+        this.jobs = context.table.cleanups().stream().map(Job::new).toList();
     }
 
     /** Runs one batch of each job that is due, and returns the milliseconds until the next batch. */
-    long runIfDue(Supplier<Set<RosterId>> loaded) {
+    long runIfDue() {
+        // Wait for the end of a load, because a cleanup would pass the missing rosters by
+        boolean isLoading = !context.owned.areAllLoaded() && context.status.heapShortage() == null;
         long pause = Long.MAX_VALUE;
         for (Job job : jobs) {
             if (job.next.isDue()) {
-                Set<RosterId> rosters = loaded.get();
-                if (rosters.isEmpty()) {
+                if (isLoading || context.owned.loaded().isEmpty()) {
                     return Long.MAX_VALUE;
                 }
-                job.run(rosters);
+                job.run();
             }
             pause = Math.min(pause, job.next.remainingMillis());
         }

@@ -9,6 +9,7 @@ import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.model.SaveLog.Summary;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.Mark;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -25,9 +26,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the {@link CommitLoop} knows about the rosters that its instance owns: their summaries as of the last
- * {@link #refresh}, and the marks of their last saves. Only the thread of the loop calls it, except for
- * {@link #savedNumber}.
+ * What the commit loop knows about the rosters that its instance owns: their summaries as of the last {@link #refresh},
+ * and the marks of their last saves. Only the thread of the loop calls it, except for {@link #savedNumber}.
  */
 final class OwnedRosters {
 
@@ -79,27 +79,27 @@ final class OwnedRosters {
      */
     Answers<RosterId, Summary> refresh(long epoch) {
         updateOwn();
-        Map<RosterId, SaveCommand.Summarize> questions = new LinkedHashMap<>();
+        List<RosterId> asked = new ArrayList<>();
         caches.forEach((id, cache) -> {
             Summary idle = cache.get();
             // A cache that differs from the latest summary was filled by a late answer
             if (idle == null || idle.comparedIn() < epoch || !Objects.equals(idle, summaries.get(id))) {
-                questions.put(id, new SaveCommand.Summarize(cache));
+                asked.add(id);
             }
         });
-        Answers<RosterId, Summary> answers = requests.ask(
-                questions.keySet(), id -> new RosterRequests.Request<>(id, Objects.requireNonNull(questions.get(id))));
+        Answers<RosterId, Summary> answers =
+                requests.ask(asked, id -> new RosterRequests.Request<>(id, new SaveCommand.Summarize(caches.get(id))));
         summaries.putAll(answers.given());
         answers.absent().forEach(summaries::remove);
-        updateLoaded(questions.keySet());
-        forgetUnconfirmedMarks(questions.keySet(), answers.given());
+        updateLoaded(asked);
+        forgetUnconfirmedMarks(asked, answers.given());
         Map<RosterId, Summary> active = new HashMap<>();
-        questions.keySet().forEach(id -> active.computeIfAbsent(id, summaries::get));
+        asked.forEach(id -> active.computeIfAbsent(id, summaries::get));
         status.report(active, nanoTime.getAsLong());
         return answers;
     }
 
-    private void updateLoaded(Set<RosterId> asked) {
+    private void updateLoaded(List<RosterId> asked) {
         List<RosterId> changed = asked.stream()
                 .filter(id -> loaded.contains(id) != matches(id, Summary::isLoaded))
                 .toList();
@@ -128,15 +128,8 @@ final class OwnedRosters {
      * replaces it by a copy.
      */
     Answers<RosterId, Summary> refreshAll(long epoch) {
-        caches.keySet().forEach(this::clearCache);
+        caches.values().forEach(cache -> cache.set(null));
         return refresh(epoch);
-    }
-
-    private void clearCache(RosterId id) {
-        AtomicReference<@Nullable Summary> cache = caches.get(id);
-        if (cache != null) {
-            cache.set(null);
-        }
     }
 
     Set<RosterId> ids() {
@@ -194,7 +187,8 @@ final class OwnedRosters {
         // A request for summaries could get a late answer to the same request of the review
         marks.putAll(requests.submit(
                 unknown, id -> new RosterQuery.IfCompared<>(permit.since(), new RosterQuery.FindStoredMark())));
-        unknown.forEach(this::clearCache); // a late answer may be outdated, so the next review must confirm it
+        // A late answer may be outdated, so the next review must confirm it
+        unknown.stream().map(caches::get).filter(Objects::nonNull).forEach(cache -> cache.set(null));
         Map<RosterId, Mark> found = new HashMap<>();
         wanted.forEach(id -> found.computeIfAbsent(id, marks::get));
         return found;
@@ -205,7 +199,7 @@ final class OwnedRosters {
     }
 
     /** Keeps only the marks that the answers confirm, because another instance may have saved a roster. */
-    private void forgetUnconfirmedMarks(Set<RosterId> asked, Map<RosterId, Summary> answers) {
+    private void forgetUnconfirmedMarks(List<RosterId> asked, Map<RosterId, Summary> answers) {
         for (RosterId id : asked) {
             Summary summary = answers.get(id);
             if (summary == null || !summary.stored().equals(marks.get(id))) {

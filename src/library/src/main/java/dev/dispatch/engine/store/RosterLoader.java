@@ -3,19 +3,19 @@ package dev.dispatch.engine.store;
 import dev.dispatch.engine.cluster.heap.HeapBudget;
 import dev.dispatch.engine.cluster.heap.HeapLimit;
 import dev.dispatch.engine.cluster.heap.HeapUsage;
-import dev.dispatch.engine.instances.Instances;
+import dev.dispatch.engine.cluster.protocol.RosterOperation;
+import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.store.tables.FencedTable;
-import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,100 +34,107 @@ final class RosterLoader {
     /** A load of these rosters must stop when it has read more than {@code maxBytes}. */
     private record Plan(Set<RosterId> rosters, long maxBytes) {}
 
-    private final FencedTable table;
-    private final Instances instances;
+    private final LoopContext context;
+    private final RosterSaver saver;
+    private final TableMaintenance maintenance;
     private final HeapBudget heap;
     private final CrashCheck crashes;
-    private final StoreStatus status;
-    private final InstantSource clock;
-    private final Runnable saveWaitingCalls;
 
     private long loads;
 
     /** Whether this instance has had all its rosters. One that is missing after that was lost in a crash. */
     private boolean wasComplete;
 
-    /** True after a load has exceeded its plan, and false once all rosters are loaded. */
-    private boolean isTight;
-
-    /** The heap that each missing roster would need. It is measured only while memory is tight. */
-    private final Map<RosterId, Long> sizes = new TreeMap<>();
+    /**
+     * The heap that each missing roster would need. It is measured only while memory is tight: after a load has
+     * exceeded its plan, and until all rosters are loaded. Null at other times.
+     */
+    private @Nullable Map<RosterId, Long> tightSizes;
 
     RosterLoader(
-            FencedTable table,
-            Instances instances,
-            HeapBudget heap,
-            CrashCheck crashes,
-            StoreStatus status,
-            InstantSource clock,
-            Runnable saveWaitingCalls) {
-        this.table = table;
-        this.instances = instances;
+            LoopContext context, RosterSaver saver, TableMaintenance maintenance, HeapBudget heap, CrashCheck crashes) {
+        this.context = context;
+        this.saver = saver;
+        this.maintenance = maintenance;
         this.heap = heap;
         this.crashes = crashes;
-        this.status = status;
-        this.clock = clock;
-        this.saveWaitingCalls = saveWaitingCalls;
     }
 
     /**
-     * Reads the missing rosters that fit into the heaps, page by page.
-     *
-     * @param mayGoOn is asked after each page; the load ends if it returns false
-     * @param receiver gets the rosters that each page has completed, perhaps none
+     * Reads the missing rosters that fit into the heaps, page by page. Ends early if the instance shuts down, or loses
+     * its permit.
      */
-    void load(Set<RosterId> missing, BooleanSupplier mayGoOn, Consumer<Map<RosterId, WorkerRoster>> receiver) {
+    void load(Set<RosterId> missing, Permit permit) {
         if (missing.isEmpty()) {
             return;
         }
         heap.measure().ifPresent(usage -> {
             Plan plan = plan(missing, usage);
             if (plan.rosters().isEmpty()) {
-                status.setHeapShortage(
+                context.status.setHeapShortage(
                         "Some workers wait in the store, because they do not fit into the heaps of the instances. "
                                 + usage.explain());
             } else {
-                status.setHeapShortage(null);
-                read(plan, mayGoOn, receiver);
+                context.status.setHeapShortage(null);
+                read(plan, permit);
             }
         });
     }
 
-    private void read(Plan plan, BooleanSupplier mayGoOn, Consumer<Map<RosterId, WorkerRoster>> receiver) {
+    private void read(Plan plan, Permit permit) {
         Map<RosterId, WorkerRoster> empty = new TreeMap<>();
-        new TreeMap<>(table.marks(plan.rosters()))
+        new TreeMap<>(context.table.marks(plan.rosters()))
                 .forEach((id, mark) -> empty.put(id, WorkerRoster.stored(mark, nextLoadId())));
         Map<RosterId, WorkerRoster> unfinished = new HashMap<>(empty); // the others belong to their partition threads
         Map<RosterId, Long> bytes = new HashMap<>();
         try {
-            table.fill(empty, clock.millis(), filled -> {
+            context.table.fill(empty, context.clock.millis(), filled -> {
                 unfinished.forEach((id, roster) -> bytes.put(id, roster.bytes().total()));
                 if (bytes.values().stream().mapToLong(Long::longValue).sum() > plan.maxBytes()) {
-                    setTight(true);
+                    tightSizes = new TreeMap<>();
                     throw new CancellationException();
                 }
                 unfinished.keySet().removeAll(filled.keySet());
-                if (!mayGoOn.getAsBoolean()) {
+                if (context.isStopping || !context.permit().isGrantedSince(permit.since())) {
                     throw new CancellationException();
                 }
-                filled.values().forEach(roster -> roster.finishLoad(crashes.loadCause(wasComplete), clock.millis()));
-                receiver.accept(filled);
+                context.status.recordProgress(context.nanos());
+                filled.forEach(
+                        (_, roster) -> roster.finishLoad(crashes.loadCause(wasComplete), context.clock.millis()));
+                install(filled, permit);
             });
         } catch (CancellationException e) {
             log.debug("Stopped loading", e);
         }
     }
 
+    /**
+     * Puts loaded rosters into their partitions, and saves a fresh mark for each. That save fails if another instance
+     * has saved the roster during the load. If it succeeds, no earlier copy of the roster can save any more, and only
+     * then does the roster begin its work.
+     */
+    private void install(Map<RosterId, WorkerRoster> filled, Permit permit) {
+        filled.forEach(maintenance::noteLoad);
+        // A kind may have left the cluster meanwhile
+        List<RosterId> served = filled.keySet().stream()
+                .filter(id -> context.rosters.of(id.kind()).isServed())
+                .toList();
+        Map<RosterId, Boolean> installed = context.requests.submit(
+                served, id -> new RosterOperation.LoadRoster(Objects.requireNonNull(filled.get(id))));
+        saver.saveWithWaiting(installed.keySet(), permit);
+        context.rosters.announceLoad(installed.keySet()); // at once, because the next pages of the load can take long
+    }
+
     /** Each process counts from its own random number, so two loads do not get the same id. */
     private long nextLoadId() {
-        return instances.process().getLeastSignificantBits() + ++loads;
+        return context.instances.process().getLeastSignificantBits() + ++loads;
     }
 
     /** Notes that no roster of this instance is missing. */
     void complete(boolean hasRosters) {
         wasComplete |= hasRosters;
-        setTight(false);
-        status.setHeapShortage(null);
+        tightSizes = null;
+        context.status.setHeapShortage(null);
     }
 
     /** Notes that the rosters which are missing now were unloaded on purpose. */
@@ -138,7 +145,8 @@ final class RosterLoader {
     private Plan plan(Set<RosterId> missing, HeapUsage usage) {
         int loaders = Math.min(usage.replicas(), usage.heaps().size());
         int parts = Math.max(2, loaders);
-        if (!isTight) {
+        Map<RosterId, Long> sizes = tightSizes;
+        if (sizes == null) {
             return new Plan(missing, usage.free(HeapLimit.CALLS) / parts);
         }
         sizes.keySet().retainAll(missing);
@@ -160,12 +168,7 @@ final class RosterLoader {
     }
 
     private long sizeInStore(RosterId id) {
-        saveWaitingCalls.run(); // so calls wait for the measurement of one roster at most
-        return table.heapBytes(id);
-    }
-
-    private void setTight(boolean tight) {
-        isTight = tight;
-        sizes.clear();
+        saver.saveWaiting(context.permit()); // so calls wait for the measurement of one roster at most
+        return context.table.heapBytes(id);
     }
 }

@@ -1,7 +1,8 @@
 package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.metrics.Meters;
-import dev.dispatch.engine.model.SaveLog;
+import dev.dispatch.engine.model.SaveLog.Summary;
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.time.Daemons;
 import dev.dispatch.settings.DispatchProperties.Acknowledge;
 import java.time.Duration;
@@ -28,9 +29,6 @@ public final class StoreStatus {
      */
     private record Sample(long end, long at) {}
 
-    /** The changes of a roster after the position {@code saved}. */
-    public record Backlog(long saved, long end, long size) {}
-
     /** Is told of each success and failure, and decides which failures are worth a warning. */
     final OutageDetector outages;
 
@@ -38,7 +36,7 @@ public final class StoreStatus {
     private volatile boolean thinsOutTurns;
 
     private final Runnable errors;
-    private Map<Object, Sample> samples = new HashMap<>();
+    private Map<RosterId, Sample> samples = new HashMap<>();
 
     private volatile long unsaved;
     private volatile int rejected;
@@ -141,30 +139,20 @@ public final class StoreStatus {
         thinsOutTurns = thinsOut;
     }
 
-    void report(Map<?, SaveLog.Summary> rosters, long now) {
-        Map<Object, Backlog> behind = new HashMap<>();
-        rosters.forEach((roster, log) -> {
-            if (log.unsaved() > 0) {
-                behind.put(roster, new Backlog(log.stored().number(), log.end(), log.unsaved()));
+    /** Takes the summaries of all rosters that may have unsaved changes. Only the thread of the loop calls it. */
+    void report(Map<RosterId, Summary> rosters, long now) {
+        Map<RosterId, Sample> next = new HashMap<>();
+        rosters.forEach((id, summary) -> {
+            if (summary.unsaved() > 0) {
+                Sample last = samples.get(id);
+                long saved = summary.stored().number();
+                next.put(id, last != null && last.end() > saved ? last : new Sample(summary.end(), now));
             }
         });
-        update(
-                behind,
-                rosters.values().stream().mapToInt(SaveLog.Summary::rejected).sum(),
-                now);
-    }
-
-    /** Takes the backlog of each roster that has one. */
-    public synchronized void update(Map<Object, Backlog> behind, int rejectedRows, long now) {
-        Map<Object, Sample> next = new HashMap<>();
-        behind.forEach((roster, backlog) -> {
-            Sample last = samples.get(roster);
-            next.put(roster, last != null && last.end() > backlog.saved() ? last : new Sample(backlog.end(), now));
-        });
         samples = next;
+        rejected = rosters.values().stream().mapToInt(Summary::rejected).sum();
         unsaved =
-                rejectedRows + behind.values().stream().mapToLong(Backlog::size).sum();
-        rejected = rejectedRows;
+                rejected + rosters.values().stream().mapToLong(Summary::unsaved).sum();
         unsavedSince = next.values().stream().mapToLong(Sample::at).min().orElse(Long.MIN_VALUE);
     }
 

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.model.SaveLog;
+import dev.dispatch.engine.model.SaveLog.Summary;
 import dev.dispatch.engine.model.roster.RosterId;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,7 @@ final class TurnSaveRate {
     private static final long BYTES_PER_MILLI = 1_000;
 
     /** A little less than the time between two reviews. */
-    private static final long INTERVAL_MILLIS = CommitLoop.REVIEW_MILLIS - 100;
+    private static final long INTERVAL_MILLIS = RosterReview.INTERVAL_MILLIS - 100;
 
     /**
      * Enough credit to catch up after a stall. An instance below the rate defers at most a quarter of a period's turns,
@@ -40,19 +41,17 @@ final class TurnSaveRate {
     }
 
     /** The rosters whose deferred changes should be saved now. */
-    List<RosterId> chooseDue(Map<RosterId, SaveLog.Summary> summaries) {
+    List<RosterId> chooseDue(Map<RosterId, Summary> summaries) {
         long elapsed = TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - decidedAt);
         if (elapsed < INTERVAL_MILLIS) {
             return List.of();
         }
         decidedAt = nanoTime.getAsLong();
         credit = Math.min(MAX_CREDIT, credit + elapsed);
-        long cost = Math.max(
-                summaries.values().stream().mapToLong(SaveLog.Summary::deferred).sum(),
-                summaries.values().stream()
-                                .mapToLong(SaveLog.Summary::deferredBytes)
-                                .sum()
-                        / BYTES_PER_MILLI);
+        long rows = summaries.values().stream().mapToLong(Summary::deferred).sum();
+        long bytes =
+                summaries.values().stream().mapToLong(Summary::deferredBytes).sum();
+        long cost = Math.max(rows, bytes / BYTES_PER_MILLI);
         status.setThinsOutTurns(hasRefused || cost > credit);
         hasRefused = cost > credit;
         if (hasRefused) {

@@ -3,6 +3,9 @@ package dev.dispatch.engine.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.metrics.Meters;
+import dev.dispatch.engine.model.SaveLog.Summary;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.settings.DispatchProperties.Acknowledge;
 import java.time.Duration;
 import java.util.Map;
@@ -29,12 +32,12 @@ class StoreStatusTests {
 
     @Test
     void workersAreAtRiskWhenTheStoreIsFarBehind() {
-
-        status.update(Map.of(0, new StoreStatus.Backlog(0, 1, 1)), 0, System.nanoTime());
+        Summary behind = new Summary(1, Mark.NONE, 1, 1, true, 1, 0, 0, 0);
+        status.report(Map.of(new RosterId("orders", 0), behind), System.nanoTime());
         assertThat(isSafeAfter(Duration.ofSeconds(20))).isTrue();
         assertThat(isSafeAfter(Duration.ofSeconds(31))).isFalse();
 
-        status.update(Map.of(), 0, System.nanoTime());
+        status.report(Map.of(), System.nanoTime());
         assertThat(isSafeAfter(Duration.ofHours(1))).isTrue();
     }
 }
