@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The turn of {@link Schedule#at} runs after all messages that were committed by its time, even if they arrive
  * later. It also waits for their retries. Those messages may fail because they need that turn, so the turn waits for no
- * further retries once a message has used up its attempts. Other turns never wait for a failing message. During an
- * outage of the store, the turn waits, unless its kind sets {@code await-store=false}. A turn of {@code every} or
- * {@code cron} does not wait for late messages.
+ * further retries once a message has used up its attempts, or after {@link Workers#run}. Other turns never wait for a
+ * failing message. During an outage of the store, the turn waits, unless its kind sets {@code await-store=false}. A
+ * turn of {@code every} or {@code cron} does not wait for late messages.
  *
  * <p>An event can happen before a deadline, while its message is sent after it. So put the time of the event into the
  * message.
@@ -67,10 +67,9 @@ public interface Receiver<S, M extends WorkerMessage<S>> extends Worker<S> {
      * Returns the state of a worker that a message creates, or null to refuse messages for unknown names. Dispatch may
      * ask in advance, even if the worker exists. So this method should be quick and free of side effects.
      *
-     * <p>If no message of the new worker ever succeeds, Dispatch removes the worker again. The worker stays if it has
-     * begun a scheduled turn, or if an update, a put, a run, a pause or a plain enlist has found it. An enlist by
-     * {@link Workers#afterTurn} waits for the outcome of the messages instead, as does one by {@link Workers#onCommit}
-     * with a store.
+     * <p>If no message of the new worker ever succeeds, Dispatch removes the worker again. If an enlist has found the
+     * name taken meanwhile, the worker gets the state of that enlist instead. The worker also stays if it has begun a
+     * scheduled turn, or if an update, a put, a run or a pause has found it.
      */
     default @Nullable S initial(String name) {
         return null;

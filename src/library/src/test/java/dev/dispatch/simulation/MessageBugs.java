@@ -127,6 +127,7 @@ record MessageBugs(WorkerSimulation world) {
                 entry.schedule(),
                 entry.plannedAt(),
                 entry.edit(),
+                entry.pendingEnlist(),
                 entry.history());
         return new WorkerSnapshot(
                 worker.name(), changed, worker.enlistedAt(), worker.turns(), worker.nextTurnAt(), 0, null);

@@ -71,6 +71,7 @@ final class WaitChecker {
                 && !entry.attempt().equals(old.entry().attempt())
                 && !entry.isReceiving()
                 && !entry.isFailing()
+                && !entry.runs().isDue()
                 && ScheduleType.AT.isTypeOf(entry.schedule())
                 && entry.plannedAt() == worker.nextTurnAt()
                 && worker.enlistedAt() < worker.nextTurnAt() - 1;

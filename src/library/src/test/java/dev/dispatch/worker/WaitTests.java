@@ -280,6 +280,18 @@ class WaitTests {
         }
 
         @Test
+        void runEndsTheWaitOfTheDeadline() {
+            pay(59, true);
+            orders.pass(ofSeconds(10));
+            assertThat(status().state().isExpired()).isFalse();
+
+            orders.run("1001");
+            orders.pass(ZERO);
+
+            assertThat(status().state().isExpired()).isTrue();
+        }
+
+        @Test
         void periodicTurnDoesNotWait() {
             schedule = Schedule.every(ofSeconds(1));
             pay(0, true);
@@ -339,7 +351,7 @@ class WaitTests {
         }
 
         @ParameterizedTest
-        @CsvSource({"message, 7", "update, 7", "put, 7", "enlist, 0", "pause, 0", "run, 0"})
+        @CsvSource({"message, 7", "update, 7", "put, 7", "enlist, 7", "pause, 0", "run, 0"})
         void workerStaysIfSomethingElseReliesOnIt(String what, long balance) {
             accounts.send("Ada", new Booking(0));
             accounts.pass(ZERO);
@@ -358,9 +370,29 @@ class WaitTests {
             assertThat(accounts.find("Ada")).map(Status::state).contains(balance);
         }
 
+        @Test
+        void enlistKeepsItsPlaceAmongTheMessagesAndBlocksNothing() {
+            for (String name : List.of("Before", "After", "Paused", "Terminated")) {
+                accounts.send(name, new Booking(0));
+            }
+            accounts.send("After", new Booking(5));
+            for (String name : List.of("Before", "After", "Paused", "Terminated")) {
+                accounts.onCommit().enlist(name, 1_000L);
+            }
+            accounts.send("Before", new Booking(5));
+            accounts.pause("Paused");
+            accounts.terminate("Terminated");
+            accounts.pass(ofHours(1));
+            accounts.resume("Paused");
+            accounts.pass(ofHours(1));
+
+            assertThat(accounts.stream().map(status -> status.name() + " " + status.state()))
+                    .containsExactlyInAnyOrder("Before 1005", "After 5", "Paused 1000");
+        }
+
         @ParameterizedTest
         @CsvSource({"-5, 1000", "0, 1000", "5, 5"})
-        void enlistOfATurnWaitsForTheOutcome(long cents, long balance) {
+        void enlistOfATurnTakesEffectUnlessTheMessageSucceeds(long cents, long balance) {
             Worker<String> bank = (name, turn) -> {
                 accounts.afterTurn(turn).send(name, new Booking(cents));
                 accounts.afterTurn(turn).enlist(name, 1_000L);

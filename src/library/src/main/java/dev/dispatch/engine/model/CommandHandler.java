@@ -107,12 +107,15 @@ public final class CommandHandler {
         Map<String, NewWorker> byName = new LinkedHashMap<>();
         batch.forEach(worker -> byName.putIfAbsent(worker.name(), worker));
         deferWakeUp(now);
+        if (population.processed.answerTo(command) == null) {
+            byName.values().forEach(worker -> mail.deferEnlist(worker, now));
+        }
         int enlisted = population.enlistAbsent(
                 command,
                 byName.keySet(),
                 now,
                 (name, enlistedAt) -> lifecycle.enlist(Objects.requireNonNull(byName.get(name)), enlistedAt, now));
-        byName.keySet().forEach(mail::keepWorker);
+        byName.keySet().forEach(mail::keepWorker); // a new worker may take over waiting messages
         return enlisted;
     }
 

@@ -306,10 +306,10 @@ final class ExchangeHandler {
         private void begin(int slot, WorkerEntry entry, @Nullable Envelope message) {
             statistics.recordWait(slot, now);
             UsedKey usedKey = message == null ? null : mail.findKey(message.message(), now);
+            lifecycle.begin(slot, entry, exchange.firstToken() + due.size(), exchange, message, usedKey);
             if (message == null && workers.firstMessage(slot) != null) {
                 mail.keepWorker(workers.name[slot]);
             }
-            lifecycle.begin(slot, entry, exchange.firstToken() + due.size(), exchange, message, usedKey);
             due.add(workers.asStored(slot));
             if (changes.recordsAttemptsOf(entry)) {
                 changes.save(slot);

@@ -20,7 +20,9 @@ import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.MailSnapshot;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.PendingEnlist;
 import dev.dispatch.engine.model.value.RosterEvents;
+import dev.dispatch.engine.model.value.StateChange;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
@@ -568,14 +570,19 @@ public final class RosterMail {
     }
 
     /**
-     * Removes a worker whose first message is gone without a success. So a repeat does not bring back a worker that has
-     * ended, and a rejected message does not take the name from a later enlist. If another message waits, the worker
-     * stays, and counts as created by that message.
+     * Follows the loss of the message that has created a worker. The worker goes too, so a repeat does not bring back a
+     * worker that has ended, and a rejected message does not take the name from an enlist. If such an enlist or another
+     * message has come meanwhile, the earlier one of the two counts as the creator.
      */
     void undoCreation(String name, long now) {
         int slot = workers.find(name);
         Envelope next = mailboxes.first(name);
-        if (next != null) {
+        PendingEnlist enlist =
+                slot == NameIndex.ABSENT ? null : workers.entry(slot).pendingEnlist();
+        if (enlist != null && (next == null || next.position() > enlist.position())) {
+            lifecycle.update(
+                    slot, workers.entry(slot), enlist.stateBytes(), StateChange.OTHER_TURN, enlist.first(), now);
+        } else if (next != null) {
             replaceFirst(next.with(Envelope.Status.CREATING));
         } else if (slot != NameIndex.ABSENT) {
             lifecycle.undoCreation(slot, now);
@@ -584,19 +591,24 @@ public final class RosterMail {
 
     /** Keeps a worker even if the message that created it never succeeds, because a command or a turn relies on it. */
     void keepWorker(String name) {
-        Envelope first = mailboxes.first(name);
-        if (first != null && isProvisional(name)) {
-            replaceFirst(first.with(Envelope.Status.WAITING));
+        if (isProvisional(name)) {
+            replaceFirst(Objects.requireNonNull(mailboxes.first(name)).with(Envelope.Status.WAITING));
         }
     }
 
-    /**
-     * Whether a worker will be removed unless its first message succeeds. An enlist of the outbox or of a turn waits
-     * for that outcome, because it cannot tell its caller that the name was taken.
-     */
+    /** Lets an enlist take effect later if its name is taken only by a worker whose first message then fails. */
+    void deferEnlist(NewWorker worker, long now) {
+        if (isProvisional(worker.name())) {
+            int slot = workers.find(worker.name());
+            lifecycle.deferEnlist(slot, workers.entry(slot), PendingEnlist.of(worker, mailboxes.lastPosition()), now);
+        }
+    }
+
+    /** Whether a worker will be removed unless one of its waiting messages succeeds. */
     public boolean isProvisional(String name) {
         Envelope first = mailboxes.first(name);
-        return first != null && first.hasCreatedWorker() && workers.find(name) != NameIndex.ABSENT;
+        int slot = first != null && first.hasCreatedWorker() ? workers.find(name) : NameIndex.ABSENT;
+        return slot != NameIndex.ABSENT && workers.entry(slot).pendingEnlist() == null;
     }
 
     // Erasure

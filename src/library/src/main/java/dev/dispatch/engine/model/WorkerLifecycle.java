@@ -16,6 +16,7 @@ import dev.dispatch.engine.model.value.EntryBuilder;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.PendingEnlist;
 import dev.dispatch.engine.model.value.StateChange;
 import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.TurnResult;
@@ -93,6 +94,7 @@ final class WorkerLifecycle {
         RUN_NOW,
         PAUSE,
         RESUME,
+        /** A hold or a pending enlist is noted. */
         HOLD,
 
         // At the end of an attempt
@@ -221,6 +223,7 @@ final class WorkerLifecycle {
                 message,
                 usedKey);
         next.holds = TurnHolds.NONE; // all have expired
+        next.pendingEnlist = message == null ? null : entry.pendingEnlist(); // a turn relies on the initial state
         transition(Event.BEGIN, slot, entry, next, dueAt);
     }
 
@@ -500,6 +503,7 @@ final class WorkerLifecycle {
         boolean keepsTurnId = change != StateChange.OTHER_TURN || Arrays.equals(entry.state(), state);
         next.edit = keepsTurnId ? entry.edit() : entry.checksumWith(state);
         next.holds = entry.holds().forUpdate(0);
+        next.pendingEnlist = null;
         moveTurn(change == StateChange.SAME_SCHEDULE ? Event.UPDATE : Event.REPLACE, slot, entry, next, deadline, now);
         changes.stateReplaced(slot);
     }
@@ -516,6 +520,14 @@ final class WorkerLifecycle {
             dueAt = entry.runs().dueAt(dueAt, deadline.at(), now);
         }
         transition(event, slot, entry, next, dueAt);
+    }
+
+    /** Notes an enlist that has found a worker which only a waiting message has created. */
+    void deferEnlist(int slot, WorkerEntry entry, PendingEnlist enlist, long now) {
+        EntryBuilder next = nextVersion(entry, now);
+        next.pendingEnlist = enlist;
+        transition(Event.HOLD, slot, entry, next, workers.nextTurnAt[slot]);
+        changes.save(slot);
     }
 
     /** Makes the next attempt due now, for {@code Workers.run}. A running worker takes one more turn afterwards. */
@@ -598,6 +610,7 @@ final class WorkerLifecycle {
         next.attempt = null;
         next.tookMillis = result.tookMillis();
         next.crashes = 0;
+        next.pendingEnlist = result.state() == null ? entry.pendingEnlist() : null;
         next.history = result.historyLine(entry).after(entry.history(), workers.historyDetail());
         return next;
     }

@@ -96,6 +96,7 @@ class EntryColumnsTests {
                 1,
                 NOW,
                 -1,
+                null,
                 history);
     }
 }

@@ -14,6 +14,7 @@ import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Request.Option;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
+import dev.dispatch.engine.model.value.PendingEnlist;
 import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.model.value.TurnResult;
@@ -139,6 +140,8 @@ class RosterCountTests {
         long bytes = roster.bookkeepingBytes() + roster.mail().heapBytes();
         for (WorkerSnapshot worker : roster.living()) {
             bytes += heapBytes(worker) + (worker.entry().failure() == null ? 0 : RosterBytes.DETAIL_BYTES);
+            PendingEnlist pending = worker.entry().pendingEnlist();
+            bytes += pending == null ? 0 : pending.state().length();
         }
         for (WorkerSnapshot ended : roster.recentlyEnded()) {
             bytes += heapBytes(ended) + RosterBytes.DETAIL_BYTES;

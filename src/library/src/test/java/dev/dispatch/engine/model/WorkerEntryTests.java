@@ -7,6 +7,7 @@ import dev.dispatch.engine.model.memory.PackedEntries;
 import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.EntryBuilder;
 import dev.dispatch.engine.model.value.ManualRuns;
+import dev.dispatch.engine.model.value.PendingEnlist;
 import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.WaitReason;
 import dev.dispatch.engine.model.value.WorkerEntry;
@@ -29,6 +30,7 @@ class WorkerEntryTests {
             Map.entry(long.class, -5_000_000_000L),
             Map.entry(int.class, -2_000_000_000),
             Map.entry(WaitReason.class, WaitReason.DELAY),
+            Map.entry(PendingEnlist.class, new PendingEnlist("{}", Deadline.planned(1, 2), 3)),
             Map.entry(TurnHolds.class, TurnHolds.NONE.forOutbox(7)),
             Map.entry(ManualRuns.class, ManualRuns.NONE.withEarlyRetry()),
             Map.entry(WorkerEntry.Failure.class, new WorkerEntry.Failure(1, 2, 3, 4, "down", 5)),

@@ -147,12 +147,7 @@ public sealed interface FollowUpCommand extends RosterCommand<Integer> {
                     }
                     enlist(roster, followUp);
                 }
-                case ENLIST -> {
-                    if (roster.mail().isProvisional(row.name())) {
-                        return false;
-                    }
-                    enlist(roster, followUp);
-                }
+                case ENLIST -> enlist(roster, followUp);
                 case RUN, PAUSE, RESUME ->
                     roster.commands()
                             .control(

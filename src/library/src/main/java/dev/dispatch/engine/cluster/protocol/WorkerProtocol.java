@@ -41,6 +41,7 @@ import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.model.value.PendingEnlist;
 import dev.dispatch.engine.model.value.RejectedWorker;
 import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
@@ -161,6 +162,7 @@ public final class WorkerProtocol {
                 recordType("dispatch.unload", SaveCommand.Unload.class),
                 recordType("dispatch.receipt", OutboxReceipt.class),
                 recordType("dispatch.entry", WorkerEntry.class),
+                recordType("dispatch.pending-enlist", PendingEnlist.class),
                 recordType("dispatch.holds", TurnHolds.class),
                 recordType("dispatch.manual-runs", ManualRuns.class),
                 recordType("dispatch.failure", WorkerEntry.Failure.class),

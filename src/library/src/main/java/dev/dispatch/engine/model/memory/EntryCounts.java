@@ -29,6 +29,9 @@ public final class EntryCounts {
             return;
         }
         paused += entry.paused() ? sign : 0;
+        if (entry.pendingEnlist() != null) {
+            contentBytes += sign * ArrayBytes.of(entry.pendingEnlist().state().length());
+        }
         if (entry.failure() != null) {
             withFailure += sign;
             contentBytes += (long) sign * entry.failure().message().length();

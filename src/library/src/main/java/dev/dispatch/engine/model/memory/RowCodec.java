@@ -54,6 +54,7 @@ final class RowCodec {
                 && entry.holds().equals(TurnHolds.NONE)
                 && entry.runs().equals(ManualRuns.NONE)
                 && entry.crashes() == 0
+                && entry.pendingEnlist() == null
                 && entry.waitReason() == WaitReason.SCHEDULE
                 && (entry.history() == null || entry.history().tookMillis() == entry.tookMillis());
     }
@@ -119,6 +120,7 @@ final class RowCodec {
                 (long) LONGS.get(row, SCHEDULE),
                 plannedAt,
                 edit,
+                /* pendingEnlist= */ null,
                 history);
     }
 

@@ -43,9 +43,12 @@ public final class Cutoff {
      * Whether the next turn also waits for the retries of a failing message. Only the turn of {@code Schedule.at} does,
      * because a worker that polls may be about to remove the cause of the failure. Messages may fail for that reason
      * with {@code Schedule.at} too. So once a message has used up its attempts, the turn waits for no further retries.
+     * Nor does it after a {@code run}.
      */
     public static boolean awaitsFailures(WorkerSnapshot worker) {
-        return worker.entry().waitReason() == WaitReason.SCHEDULE && isAtItsTime(worker);
+        return worker.entry().waitReason() == WaitReason.SCHEDULE
+                && !worker.entry().runs().isDue()
+                && isAtItsTime(worker);
     }
 
     /** Whether the next turn is that of {@code Schedule.at}, and not one that a turn or a caller has asked for. */

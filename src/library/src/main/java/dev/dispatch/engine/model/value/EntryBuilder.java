@@ -24,6 +24,8 @@ public final class EntryBuilder {
     public long plannedAt;
     public int edit;
 
+    public @Nullable PendingEnlist pendingEnlist;
+
     public @Nullable History history;
 
     public EntryBuilder(WorkerEntry entry) {
@@ -40,6 +42,7 @@ public final class EntryBuilder {
         schedule = entry.schedule();
         plannedAt = entry.plannedAt();
         edit = entry.edit();
+        pendingEnlist = entry.pendingEnlist();
         history = entry.history();
     }
 
@@ -64,6 +67,7 @@ public final class EntryBuilder {
                 schedule,
                 plannedAt,
                 edit,
+                pendingEnlist,
                 history);
     }
 }

@@ -58,6 +58,7 @@ public record WorkerEntry(
         long schedule,
         long plannedAt,
         int edit,
+        @Nullable PendingEnlist pendingEnlist,
 
         @Nullable History history) {
     /** After so many crashes in a row, a worker {@linkplain #isSuspect is a suspect}. */
@@ -83,6 +84,7 @@ public record WorkerEntry(
             .thenComparingInt(WorkerEntry::crashes)
             .thenComparingInt(WorkerEntry::tookMillis)
             .thenComparing(entry -> String.valueOf(entry.failure))
+            .thenComparing(WorkerEntry::pendingEnlist, WorkerEntry::compareAsText)
             .thenComparing(WorkerEntry::history, WorkerEntry::compareAsText);
 
     /**
@@ -208,6 +210,7 @@ public record WorkerEntry(
                 first.schedule(),
                 first.plannedAt(),
                 0,
+                null,
                 null);
     }
 
@@ -336,6 +339,7 @@ public record WorkerEntry(
                 schedule,
                 plannedAt,
                 edit,
+                pendingEnlist,
                 history);
     }
 

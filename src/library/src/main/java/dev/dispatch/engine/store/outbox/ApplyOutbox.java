@@ -103,9 +103,8 @@ public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, 
             return Result.WAITING;
         }
         Result success = outbox.hasApplied(row.receipt()) ? Result.REPEATED : Result.APPLIED;
-        boolean waitsForTurn = row.is(Operation.ENLIST)
-                && !row.isTerminated()
-                && (roster.mail().isProvisional(row.receipt().name()) || outbox.mayRepeatEndBefore(row.receipt(), now));
+        boolean waitsForTurn =
+                row.is(Operation.ENLIST) && !row.isTerminated() && outbox.mayRepeatEndBefore(row.receipt(), now);
         boolean holdsWhileWaiting = !row.is(Operation.SEND) && !change.waitsForRoom() && !waitsForTurn;
         boolean isApplied = outbox.apply(
                 row.receipt(),
@@ -125,7 +124,10 @@ public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, 
             return false;
         }
         if (change.waitsForRoom()) {
-            return row.is(Operation.ENLIST) && roster.find(name) != null; // a taken name needs no room
+            // A name that is taken for good needs no room
+            return row.is(Operation.ENLIST)
+                    && roster.find(name) != null
+                    && !roster.mail().isProvisional(name);
         }
         switch (Operation.valueOf(row.operation())) {
             case SEND -> {

@@ -1,10 +1,16 @@
 package dev.dispatch.engine.store.tables;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.ManualRuns;
+import dev.dispatch.engine.model.value.PendingEnlist;
 import dev.dispatch.engine.model.value.WaitReason;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Attempt;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -13,21 +19,23 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The text in the column {@code attempts}. It has up to four optional lines, for manual runs, crashes, the running
- * attempt and the wait, and then the history. They share this column so that an upgrade need not alter the table; see
- * {@link WorkerColumn} on H2.
+ * The text in the column {@code attempts}. It has optional lines for manual runs, crashes, the running attempt, the
+ * wait and a pending enlist, and then the history. They share this column so that an upgrade need not alter the table;
+ * see {@link WorkerColumn} on H2.
  */
 record AttemptsColumn(
         ManualRuns runs,
         int crashes,
         @Nullable Attempt running,
         WaitReason waitReason,
+        @Nullable PendingEnlist pendingEnlist,
         @Nullable History history) {
     private static final Pattern HEAD = Pattern.compile(
             "(RUN\t(?<addsTurn>true|false)\t(?<retries>\\d{1,9})(?<isDue>\tDUE)?(\tSNOOZED\t(?<snoozed>-?\\d{1,18}))?\n)?"
                     + "(CRASHES\t(?<crashes>\\d{1,9})\n)?"
                     + "(RUNNING\t(?<instance>.*)\t(?<dueAt>-?\\d+)\t(?<since>-?\\d+)\t(?<isReceiving>true|false)\n)?"
-                    + "(WAITS\t(?<wait>DELAY|DUE|HANDLER|PAUSED|PAUSED_IN_DELAY|GAVE_UP)\n)?");
+                    + "(WAITS\t(?<wait>DELAY|DUE|HANDLER|PAUSED|PAUSED_IN_DELAY|GAVE_UP)\n)?"
+                    + "(ENLIST\t(?<state>.*)\t(?<at>-?\\d+)\t(?<schedule>-?\\d+)\t(?<position>\\d+)\n)?");
 
     private static final AttemptsColumn EMPTY = parse("");
 
@@ -55,7 +63,13 @@ record AttemptsColumn(
                         Boolean.parseBoolean(head.group("isReceiving")));
         int crashes = Integer.parseInt(Objects.toString(head.group("crashes"), "0"));
         WaitReason wait = WaitReason.valueOf(Objects.toString(head.group("wait"), "SCHEDULE"));
-        return new AttemptsColumn(runs, crashes, running, wait, History.read(lines.substring(head.end())));
+        PendingEnlist pending = head.group("state") == null
+                ? null
+                : new PendingEnlist(
+                        URLDecoder.decode(head.group("state"), UTF_8),
+                        Deadline.planned(Long.parseLong(head.group("at")), Long.parseLong(head.group("schedule"))),
+                        Long.parseLong(head.group("position")));
+        return new AttemptsColumn(runs, crashes, running, wait, pending, History.read(lines.substring(head.end())));
     }
 
     /** The wait of the worker. A row of an earlier version lacks that line, but its other columns tell the wait. */
@@ -95,7 +109,15 @@ record AttemptsColumn(
                                 running.dueAt(),
                                 running.since(),
                                 running.message() != null))
-                + (waitReason == WaitReason.SCHEDULE ? "" : line("WAITS", waitReason));
+                + (waitReason == WaitReason.SCHEDULE ? "" : line("WAITS", waitReason))
+                + (pendingEnlist == null
+                        ? ""
+                        : line(
+                                "ENLIST",
+                                URLEncoder.encode(pendingEnlist.state(), UTF_8),
+                                pendingEnlist.first().at(),
+                                pendingEnlist.first().schedule(),
+                                pendingEnlist.position()));
         String lines = History.write(history);
         return head.isEmpty() ? lines : head + Objects.toString(lines, "");
     }

@@ -58,16 +58,6 @@ public interface FencedTable {
     /** Creates or upgrades the tables, or refuses the store. Called again after each failure. */
     void open();
 
-    /**
-     * Does periodic work, once a second and after each failure.
-     *
-     * @param loaded the rosters that this instance owns and has loaded
-     * @return the loaded rosters that need a full save
-     */
-    default Set<RosterId> maintain(Set<RosterId> loaded, long now) {
-        return Set.of();
-    }
-
     /** Whether this instance, which owns these rosters, creates a deleted file again. Only one instance may. */
     boolean createsFile(Set<RosterId> own);
 

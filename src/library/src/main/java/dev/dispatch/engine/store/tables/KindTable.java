@@ -5,6 +5,7 @@ import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.sql.Upsert;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -41,7 +42,12 @@ public record KindTable(String cluster, Map<String, Declaration> kinds) {
 
         /** The deploy that renames a bean may also rename its state, or change the fields of that state. */
         boolean resembles(StateType other) {
-            return simpleName.equals(other.simpleName) || (fields != null && fields.equals(other.fields));
+            if (fields == null || other.fields == null) {
+                return simpleName.equals(other.simpleName);
+            }
+            // Many nested records have the same simple name, such as State
+            boolean shareAField = !Collections.disjoint(List.of(fields.split(" ")), List.of(other.fields.split(" ")));
+            return fields.equals(other.fields) || (shareAField && simpleName.equals(other.simpleName));
         }
     }
 

@@ -79,6 +79,7 @@ enum WorkerColumn {
                     row.entry.crashes(),
                     row.worker.isAlive() ? row.entry.attempt() : null,
                     row.entry.waitReason(),
+                    row.worker.isAlive() ? row.entry.pendingEnlist() : null,
                     row.entry.history())
             .write()),
 
@@ -169,6 +170,7 @@ enum WorkerColumn {
                 SCHEDULE.getLong(row),
                 PLANNED_AT.getLongOr(row, Deadline.NEVER),
                 EDIT.getInt(row),
+                attempts.pendingEnlist(),
                 attempts.history());
         long endedAt = ENDED_AT.getLong(row);
         return new WorkerSnapshot(

@@ -22,6 +22,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The tables of workers and their mail, as the save loop uses them. {@link WorkerRowLoader} loads rosters, and
@@ -32,6 +34,7 @@ public class WorkerTable implements FencedTable {
     private static final Duration CLEANUP_TIMEOUT = CallTimes.SILENCE.plusMillis(500);
 
     private static final int BATCH_ROWS = 5_000;
+    private static final Logger log = LoggerFactory.getLogger(WorkerTable.class);
 
     private final Database database;
     private final KindTable kinds;
@@ -41,6 +44,9 @@ public class WorkerTable implements FencedTable {
     private final EmbeddedDatabaseCommits embedded;
     private final EndedWorkerCleanup cleanup;
     private final @Nullable WorkerImport<?> workerImport;
+
+    /** The kinds of this application. Null once the table has been checked for workers of other kinds. */
+    private @Nullable Set<String> kindsToCheck;
 
     private boolean wasOpened;
 
@@ -93,6 +99,7 @@ public class WorkerTable implements FencedTable {
 
     /** Sets the kinds of this application, with the retention of their ended workers. */
     public void setKinds(Map<String, Duration> keepEnded) {
+        kindsToCheck = keepEnded.keySet();
         cleanup.setRetention(keepEnded, EndedWorkerCleanup.MAX_KEPT);
     }
 
@@ -103,11 +110,27 @@ public class WorkerTable implements FencedTable {
 
     @Override
     public List<Cleanup> cleanups() {
-        return List.of(cleanup, new ExpiredKeyCleanup(this::forCleanup));
+        return List.of((loaded, rows, now) -> warnOfOtherKinds(), cleanup, new ExpiredKeyCleanup(this::forCleanup));
     }
 
     private Database forCleanup() {
         return database.withStrictTimeout(CLEANUP_TIMEOUT);
+    }
+
+    /** {@link KindTable} cannot tell a rename from a removal if the type of the state has changed too. */
+    private boolean warnOfOtherKinds() {
+        Set<String> known = kindsToCheck;
+        kindsToCheck = null;
+        if (known != null) {
+            new WorkerQueries(forCleanup())
+                    .kinds().stream()
+                            .filter(kind -> !known.contains(kind))
+                            .forEach(kind -> log.warn(
+                                    "{} has workers of {}, but this application has no such Worker bean; they wait",
+                                    database.place,
+                                    kind));
+        }
+        return false;
     }
 
     /** Each kind has a roster with the key 0, and one instance owns all of those. */

@@ -3,7 +3,9 @@ package dev.dispatch.engine.store.tables;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.ManualRuns;
+import dev.dispatch.engine.model.value.PendingEnlist;
 import dev.dispatch.engine.model.value.WaitReason;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import java.util.List;
@@ -22,18 +24,21 @@ class AttemptsColumnTests {
                         0,
                         null,
                         WaitReason.SCHEDULE,
+                        null,
                         null),
                 new AttemptsColumn(
                         ManualRuns.NONE,
                         2,
                         WorkerEntry.Attempt.stored("web-1", Long.MAX_VALUE, 5, true),
                         WaitReason.PAUSED_IN_DELAY,
+                        null,
                         null),
                 new AttemptsColumn(
                         new ManualRuns(true, false, false, 15, 1_500),
                         1,
                         WorkerEntry.Attempt.stored("", -1, 5, false),
                         WaitReason.DELAY,
+                        new PendingEnlist("{\n\t\"ü\": \"50% + \u2028\"}", Deadline.planned(Deadline.NEVER, -7), 3),
                         FAILED))) {
             assertThat(AttemptsColumn.read(column.write())).isEqualTo(column);
         }
@@ -60,9 +65,9 @@ class AttemptsColumnTests {
 
     @Test
     void columnWithoutManualRunsHasTheReleasedFormat() {
-        assertThat(new AttemptsColumn(ManualRuns.NONE, 0, null, WaitReason.SCHEDULE, FAILED).write())
+        assertThat(new AttemptsColumn(ManualRuns.NONE, 0, null, WaitReason.SCHEDULE, null, FAILED).write())
                 .isEqualTo("1000\t7\tFAILED\t1\tweb-1\t\tdown");
-        assertThat(new AttemptsColumn(ManualRuns.NONE, 0, null, WaitReason.SCHEDULE, null).write())
+        assertThat(new AttemptsColumn(ManualRuns.NONE, 0, null, WaitReason.SCHEDULE, null, null).write())
                 .isNull();
     }
 }

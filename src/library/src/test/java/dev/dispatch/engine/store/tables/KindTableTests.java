@@ -24,6 +24,10 @@ class KindTableTests {
         record Site(String url, int visits) {}
     }
 
+    static class Building {
+        record Site(String foreman) {}
+    }
+
     @RegisterExtension
     final OpenStores stores = new OpenStores();
 
@@ -50,6 +54,7 @@ class KindTableTests {
                         Map.of("named", new Declaration(Site.class, false)),
                         Map.of("sites", bean(Site.class), "second", bean(Site.class)), // no kind is missing
                         Map.of("early", bean(Site.class)), // a caller with few beans
+                        Map.of("buildings", bean(Building.Site.class)), // only the same simple name
                         Map.of("texts", bean(String.class)), // another type
                         Map.of("purchases", bean(Order.class))) // "orders" has no workers
                 .forEach(kinds -> new KindTable("shop", kinds).register(database));

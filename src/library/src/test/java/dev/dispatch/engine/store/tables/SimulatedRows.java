@@ -145,7 +145,7 @@ public final class SimulatedRows {
     /** The table stores no holds, and only a part of the running attempt. */
     public static WorkerEntry stored(WorkerEntry entry) {
         WorkerEntry.Attempt running = entry.attempt();
-        AttemptsColumn column = new AttemptsColumn(entry.runs(), entry.crashes(), null, entry.waitReason(), null);
+        AttemptsColumn column = new AttemptsColumn(entry.runs(), entry.crashes(), null, entry.waitReason(), null, null);
         return new WorkerEntry(
                 entry.state(),
                 entry.version(),
@@ -163,6 +163,7 @@ public final class SimulatedRows {
                 entry.schedule(),
                 entry.plannedAt(),
                 entry.edit(),
+                entry.pendingEnlist(),
                 entry.history());
     }
 

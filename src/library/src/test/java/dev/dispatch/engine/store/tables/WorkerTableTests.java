@@ -117,6 +117,7 @@ class WorkerTableTests {
                 0,
                 Deadline.NEVER,
                 0,
+                null,
                 null);
         long next = failure == null ? Deadline.NEVER : NOW + 7;
         return new WorkerSnapshot(name, task, NOW, 3, next, endedAt, endedAt == 0 ? null : Cause.TERMINATED);
@@ -277,6 +278,7 @@ class WorkerTableTests {
                 Long.MIN_VALUE,
                 NOW + 9,
                 -3,
+                null,
                 null);
         WorkerSnapshot rescheduled = new WorkerSnapshot("Ada", task, NOW, 3, NOW + 5, 0, null);
 
@@ -513,6 +515,7 @@ class WorkerTableTests {
                 0,
                 Deadline.NEVER,
                 0,
+                null,
                 history);
         return new WorkerSnapshot(name, entry, NOW, 3, Deadline.NEVER, endedAt, how);
     }

@@ -310,6 +310,7 @@ class ScheduleReviewTests {
                 next.schedule(),
                 next.plannedAt(),
                 0,
+                null,
                 null);
         ((WorkerRoster) field(field(workers, "rosters"), "roster"))
                 .restore(new WorkerSnapshot(name, task, 1, 0, next.at(), 0, null));
