@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.boot.EngineInternals;
 import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.ScriptedJobs;
 import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Schedule;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
@@ -76,6 +78,18 @@ class AwaitStoreTests {
         assertThat(worker.periodsByKey.values())
                 .filteredOn(periods -> periods.size() > 1)
                 .isEmpty();
+    }
+
+    @Test
+    void storedWorkersOfAnUnknownKindAreReported(CapturedOutput log) {
+        String url = TestDatabase.SQLITE.createAsRecommended(folder);
+        DispatchExtension.<Integer>workers(start(url), "subscriptions").enlist("Ada", 0);
+        dispatch.closeInstances();
+
+        new ScriptedJobs().in(dispatch).storingIn(dispatch.pool(url)).run();
+
+        await().untilAsserted(() ->
+                assertThat(log).contains("has workers of subscriptions, but this application has no such"));
     }
 
     private ConfigurableApplicationContext start(String url) {
