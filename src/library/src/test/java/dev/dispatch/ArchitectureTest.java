@@ -183,7 +183,7 @@ class ArchitectureTest {
     }
 
     @ArchTest
-    static final ArchRule rostersArePlainJava = classes()
+    static final ArchRule shardsArePlainJava = classes()
             .that()
             .resideInAnyPackage(
                     "dev.dispatch.engine.model.roster",

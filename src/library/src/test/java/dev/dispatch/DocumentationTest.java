@@ -47,7 +47,7 @@ class DocumentationTest {
     private static final Pattern TEXT = Pattern.compile("\"[^\"\n]*\\w \\w[^\"\n]*\"");
     private static final Pattern FIRST_CELL = Pattern.compile("(?m)^\\| (`[^|]+)\\|");
     private static final Pattern FOREIGN_WORD =
-            Pattern.compile("(?i)\\b(centers?|(super)?hero(es)?|city|cities|beats?|patrols?|rosters?)\\b");
+            Pattern.compile("(?i)\\b(centers?|(super)?hero(es)?|city|cities|beats?|patrols?|rosters?|shards?)\\b");
     private static final Pattern COMMIT = Pattern.compile("\\b(?=\\d*[a-f])(?=[a-f]*\\d)[\\da-f]{7,40}\\b");
     private static final Pattern NAME_OF_CENTERS = Pattern.compile("`[^`\n]*\\b(city|centers?)\\b[^`\n]*`");
 

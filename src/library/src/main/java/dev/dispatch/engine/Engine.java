@@ -67,9 +67,9 @@ import org.springframework.util.function.SingletonSupplier;
  *   <li>{@link #stop}, after those executors, because their last tasks may use workers.
  * </ol>
  *
- * <p>Nothing here handles the crash of another instance. Hazelcast then promotes the backups of the lost rosters, and
+ * <p>Nothing here handles the crash of another instance. Hazelcast then promotes the backups of the lost shards, and
  * the {@link MembershipService} records the survivors in the store. The {@link ClusterMonitor} wakes the loops, which
- * find that this instance now owns more rosters.
+ * find that this instance now owns more shards.
  *
  * <p>The marker {@link AopInfrastructureBean} hides this bean from the application's aspects. A pointcut that matches
  * it by chance would fail the start, because Spring cannot proxy a final class.
@@ -181,7 +181,7 @@ public final class Engine implements AopInfrastructureBean {
 
     /**
      * Starts the member and the kinds, and announces this instance to the others. Its promotion to a data member, which
-     * brings it a share of the rosters, is deferred until it takes turns. It is promoted at once if the cluster needs
+     * brings it a share of the shards, is deferred until it takes turns. It is promoted at once if the cluster needs
      * it, or if a program starts together with its cluster.
      */
     private Parts joinCluster(InstanceStore store) {
@@ -216,7 +216,7 @@ public final class Engine implements AopInfrastructureBean {
 
     /**
      * Starts the Hazelcast member, and claims a name. If a cluster is running, the member joins it as a lite member,
-     * which reaches the rosters of the others but holds none itself. So the cluster loses nothing if one of the next
+     * which reaches the shards of the others but holds none itself. So the cluster loses nothing if one of the next
      * steps refuses the start.
      */
     private GridMember startMember(DispatchProperties properties, InstanceStore store) {
@@ -282,7 +282,7 @@ public final class Engine implements AopInfrastructureBean {
         if (instances().self().state() == Instance.State.JOINING
                 && instances().gate().isOpen()) {
             try {
-                // Otherwise the first call would measure the heaps, and wait for the rosters that are moving
+                // Otherwise the first call would measure the heaps, and wait for the shards that are moving
                 var _ = shared.calls().heap().measure();
                 new Rehearsal(member().hazelcast(), clock).run();
             } catch (RuntimeException e) {
@@ -324,7 +324,7 @@ public final class Engine implements AopInfrastructureBean {
     // ---- Stop
 
     /**
-     * Tells the store and the rosters that a kill from now on is no crash. Otherwise three deploys during a long turn
+     * Tells the store and the shards that a kill from now on is no crash. Otherwise three deploys during a long turn
      * could pause its worker as the cause of those crashes. Does not wait.
      */
     public void announceStop() {
@@ -333,7 +333,7 @@ public final class Engine implements AopInfrastructureBean {
     }
 
     /**
-     * Hands the rosters over to the instances that stay, and ends the turns. The {@code Workers} beans still work
+     * Hands the shards over to the instances that stay, and ends the turns. The {@code Workers} beans still work
      * afterwards, and so do the messages that their callers wait for.
      */
     public void endTurns() {
@@ -358,18 +358,18 @@ public final class Engine implements AopInfrastructureBean {
         parts.turns().stop();
         parts.stop().endCalls();
         if (settings.isCallerOnly()) {
-            store.workers().ifPresent(WorkerStore::abort); // it holds no rosters, so it has nothing to save
+            store.workers().ifPresent(WorkerStore::abort); // it holds no shards, so it has nothing to save
         }
         // Tells the others that this instance leaves. If it is the last active one, it first resumes a drained instance
         member().handover().prepareLastSave();
         kinds.stop(store);
         leaveCluster(member());
-        // The store closes last. While this instance holds rosters, the others need its heartbeat in the store to agree
+        // The store closes last. While this instance holds shards, the others need its heartbeat in the store to agree
         // on a new member list
         store.close();
     }
 
-    /** Migrates any remaining rosters, and shuts the member down. */
+    /** Migrates any remaining shards, and shuts the member down. */
     private void leaveCluster(@Nullable GridMember member) {
         try (GridMember leaving = member) {
             if (leaving != null) {

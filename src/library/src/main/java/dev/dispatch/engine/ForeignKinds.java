@@ -3,7 +3,7 @@ package dev.dispatch.engine;
 import dev.dispatch.engine.KindDirectory.Description;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.cluster.ClusterMonitor;
-import dev.dispatch.engine.cluster.Rosters;
+import dev.dispatch.engine.cluster.Shards;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.cluster.protocol.UpdateCommand;
 import dev.dispatch.engine.model.value.NewWorker;
@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Serves the kinds that only other instances have, as during a rolling deploy. Each instance owns a share of the
- * rosters of every kind. So calls for these workers succeed only if this instance loads and saves them. Thread-safe.
+ * Serves the kinds that only other instances have, as during a rolling deploy. Each instance owns a share of the shards
+ * of every kind. So calls for these workers succeed only if this instance loads and saves them. Thread-safe.
  */
 final class ForeignKinds {
     private static final long RETRY_MILLIS = 250;
@@ -101,30 +101,30 @@ final class ForeignKinds {
             log.info(
                     "Only other instances have the Worker bean {}; this one keeps its share of these workers, but takes none of their turns",
                     description.name());
-            kind.rosters().setServed(true);
+            kind.shards().setServed(true);
             watch.wakeLoops();
         }
     }
 
     /** Stops serving a kind that has left the cluster. Returns false if the store still lacks changes. */
     private boolean release(RunningKind kind) {
-        if (kind.rosters().isServed()) {
-            if (!flush(kind.rosters())) {
+        if (kind.shards().isServed()) {
+            if (!flush(kind.shards())) {
                 return false;
             }
             log.info("No instance has the Worker bean {} any more; its workers wait", kind.name());
-            kind.rosters().setServed(false);
+            kind.shards().setServed(false);
             watch.wakeLoops();
         }
-        invalidate(kind.rosters()); // after each change of the cluster, because rosters can move here
+        invalidate(kind.shards()); // after each change of the cluster, because shards can move here
         return true;
     }
 
     /**
-     * Requests a save of the latest turns, and returns whether all changes are saved. It asks all rosters, because some
+     * Requests a save of the latest turns, and returns whether all changes are saved. It asks all shards, because some
      * may still migrate here.
      */
-    private static boolean flush(Rosters share) {
+    private static boolean flush(Shards share) {
         if (!share.areStored()) {
             return true;
         }
@@ -141,14 +141,14 @@ final class ForeignKinds {
                 .join()
                 .values()
                 .stream()
-                .noneMatch(roster -> roster.isLoaded() && roster.needsSave());
+                .noneMatch(shard -> shard.isLoaded() && shard.needsSave());
     }
 
     /**
-     * Unloads the rosters of this instance, so that they are loaded again if the kind returns. Another application may
+     * Unloads the shards of this instance, so that they are loaded again if the kind returns. Another application may
      * change their rows meanwhile.
      */
-    private static void invalidate(Rosters share) {
+    private static void invalidate(Shards share) {
         if (share.areStored()) {
             share.unloadLocal().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
         }

@@ -10,7 +10,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.EndpointQualifier;
 import dev.dispatch.engine.cluster.InstanceSurvey;
 import dev.dispatch.engine.cluster.KindPauses;
-import dev.dispatch.engine.cluster.Rosters;
+import dev.dispatch.engine.cluster.Shards;
 import dev.dispatch.engine.cluster.protocol.WorkerProtocol;
 import dev.dispatch.engine.console.ConsoleTypes;
 import dev.dispatch.engine.instances.GridMember;
@@ -106,7 +106,7 @@ final class MemberSetup {
     }
 
     private static void addMapsAndTypes(Config config, int backups) {
-        config.addMapConfig(Rosters.mapConfig(RunningKind.ROSTER_MAP_PREFIX + "*", backups));
+        config.addMapConfig(Shards.mapConfig(RunningKind.SHARD_MAP_PREFIX + "*", backups));
 
         MapConfig stackTraces = new MapConfig(RunningKind.STACK_TRACE_MAP);
         stackTraces
@@ -128,11 +128,11 @@ final class MemberSetup {
     }
 
     private static void tune(Config config) {
-        // Few network threads, because waking a thread is a large part of the cost of an exchange
+        // Few network threads, because waking a thread is a large part of the cost of a poll
         int threads = Math.max(1, Math.min(3, Runtime.getRuntime().availableProcessors() / 4));
         config.setProperty("hazelcast.io.thread.count", "" + threads)
                 .setProperty("hazelcast.operation.response.thread.count", "0"); // the threads for input do that work
-        // A roster refuses operations while it migrates, and Hazelcast would retry them only after up to 500 ms. The
+        // A shard refuses operations while it migrates, and Hazelcast would retry them only after up to 500 ms. The
         // higher count keeps the total time of the retries at two minutes
         config.setProperty("hazelcast.invocation.retry.pause.millis", "100")
                 .setProperty("hazelcast.invocation.max.retry.count", "1250");

@@ -131,7 +131,7 @@ public final class ProgramMember implements ClusterMember, SmartInitializingSing
     @Override
     public boolean areWorkersLoaded() {
         return engine.ownKinds().keySet().stream()
-                .allMatch(kind -> engine.kind(kind).rosters().wereLoaded());
+                .allMatch(kind -> engine.kind(kind).shards().wereLoaded());
     }
 
     @Override

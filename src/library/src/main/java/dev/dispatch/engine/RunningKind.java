@@ -7,18 +7,18 @@ import dev.dispatch.engine.cluster.InstanceSurvey;
 import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.cluster.KindPauses;
 import dev.dispatch.engine.cluster.ReplicatingClient;
-import dev.dispatch.engine.cluster.RosterMerges;
-import dev.dispatch.engine.cluster.Rosters;
+import dev.dispatch.engine.cluster.ShardMerges;
+import dev.dispatch.engine.cluster.Shards;
 import dev.dispatch.engine.cluster.protocol.FindHeapShortage;
-import dev.dispatch.engine.cluster.protocol.RosterQuery;
+import dev.dispatch.engine.cluster.protocol.ShardQuery;
 import dev.dispatch.engine.instances.GridMember;
 import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.lifecycle.WorkerEvents;
 import dev.dispatch.engine.member.transport.Transport;
 import dev.dispatch.engine.metrics.TaskFailures;
 import dev.dispatch.engine.model.schedule.WallClock;
-import dev.dispatch.engine.model.value.RosterCount;
-import dev.dispatch.engine.model.value.RosterEvents;
+import dev.dispatch.engine.model.value.ShardCount;
+import dev.dispatch.engine.model.value.ShardEvents;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.time.TaskThread;
 import dev.dispatch.engine.turn.TurnLoop;
@@ -49,14 +49,14 @@ import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.util.ErrorHandler;
 
 /**
- * One kind of workers at this instance. It builds and connects the three parts that each kind needs: its rosters in the
+ * One kind of workers at this instance. It builds and connects the three parts that each kind needs: its shards in the
  * cluster, the {@link KindClient} through which calls reach them, and the {@link TurnLoop} that takes their turns. The
  * save loop is not among these parts, because all kinds share one. Thread-safe.
  */
 public final class RunningKind {
 
-    /** The Hazelcast map of a kind's rosters is named by this prefix and the kind. */
-    static final String ROSTER_MAP_PREFIX = "workers.";
+    /** The Hazelcast map of a kind's shards is named by this prefix and the kind. */
+    static final String SHARD_MAP_PREFIX = "workers.";
 
     /** The Hazelcast map of the stack traces of all kinds. */
     static final String STACK_TRACE_MAP = "stack-traces";
@@ -81,14 +81,14 @@ public final class RunningKind {
 
     private final KindClient<?> client;
     private final Shared shared;
-    private final Rosters rosters;
+    private final Shards shards;
     private final ReplicatingClient replicas;
     private final KindMetrics metrics;
     private final Executor threads;
     private final TurnLoop<?> loop;
 
-    /** Empty with a store, because an instance then drops its rosters before it rejoins the others after a split. */
-    private final Optional<RosterMerges> merges;
+    /** Empty with a store, because an instance then drops its shards before it rejoins the others after a split. */
+    private final Optional<ShardMerges> merges;
 
     /** How long the store keeps the workers that have ended. For a foreign kind, other instances decide that. */
     volatile Duration keepEnded;
@@ -106,21 +106,21 @@ public final class RunningKind {
         this.client = client;
         this.shared = shared;
         this.keepEnded = kind.settings().keepEnded();
-        this.rosters = new Rosters(
+        this.shards = new Shards(
                 hazelcast,
                 Transport.of(hazelcast),
                 instances,
-                ROSTER_MAP_PREFIX + kind.name(),
+                SHARD_MAP_PREFIX + kind.name(),
                 store.isPresent(),
                 "The instance where this worker belongs has not loaded it yet");
         if (hasBean()) {
-            NamingStrategyCheck.run(kind, rosters, instances.processes().size() > 1, store);
+            NamingStrategyCheck.run(kind, shards, instances.processes().size() > 1, store);
             String stateType = kind.codec().fingerprint();
             kind.codec().otherVersions().lookUpIn(() -> shared.directory().hasOtherStateType(kind.name(), stateType));
         }
         this.replicas = new ReplicatingClient(
                 kind.name(),
-                rosters,
+                shards,
                 instances,
                 shared.properties(),
                 store.isPresent() ? shared.calls().acknowledgments() : null,
@@ -154,7 +154,7 @@ public final class RunningKind {
         kind.observer().stackTraces().shareIn(hazelcast.getMap(STACK_TRACE_MAP));
         this.merges = store.isPresent()
                 ? Optional.empty()
-                : Optional.of(new RosterMerges(rosters, shared.failures()).listenTo(hazelcast));
+                : Optional.of(new ShardMerges(shards, shared.failures()).listenTo(hazelcast));
         shared.pauses().subscribe(kind.name(), this::setPause);
     }
 
@@ -180,10 +180,10 @@ public final class RunningKind {
         client.open(replicas, shared.calls());
     }
 
-    /** Starts the loop. It maintains the rosters of this instance and answers callers, but takes no scheduled turns. */
+    /** Starts the loop. It maintains the shards of this instance and answers callers, but takes no scheduled turns. */
     void start(ClusterMonitor monitor) {
         monitor.subscribe(loop::noticeChange);
-        rosters.onLoad(loop::noticeChange);
+        shards.onLoad(loop::noticeChange);
         loop.start();
         if (hasBean()) {
             loop.phases().answerCallsOnly();
@@ -195,10 +195,10 @@ public final class RunningKind {
         loop.phases().takeTurns();
         ScheduleReview<?> review = new ScheduleReview<>(client.kind(), client, shared.clock());
         Supplier<List<UUID>> processes = () -> shared.directory().processesWith(name());
-        // A review reads all workers. After a join, the turns of the arriving rosters come first
+        // A review reads all workers. After a join, the turns of the arriving shards come first
         Duration delay = processes.get().size() > 1 ? REVIEW_INTERVAL : Duration.ZERO;
         var _ = background.repeat(
-                () -> review.run(rosters.all(), replicas.instances().process(), processes.get()),
+                () -> review.run(shards.all(), replicas.instances().process(), processes.get()),
                 delay,
                 REVIEW_INTERVAL);
     }
@@ -209,10 +209,10 @@ public final class RunningKind {
         loop.setPause(pause);
     }
 
-    /** The loop has fetched these events from a roster, such as replies and dead letters. */
-    private void onEvents(String kind, int roster, RosterEvents events) {
-        client.onEvents(roster, events);
-        shared.events().on(kind, roster, events);
+    /** The loop has fetched these events from a shard, such as replies and dead letters. */
+    private void onEvents(String kind, int shard, ShardEvents events) {
+        client.onEvents(shard, events);
+        shared.events().on(kind, shard, events);
     }
 
     /**
@@ -228,9 +228,9 @@ public final class RunningKind {
         }
     }
 
-    /** Stops merging rosters after splits. */
+    /** Stops merging shards after splits. */
     void close() {
-        merges.ifPresent(RosterMerges::close);
+        merges.ifPresent(ShardMerges::close);
     }
 
     /** Refuses all calls with this message, and interrupts all turns. */
@@ -240,22 +240,22 @@ public final class RunningKind {
         loop.phases().interruptTurns();
     }
 
-    /** Runs an action soon if rosters of any instance wait in the store for room. */
+    /** Runs an action soon if shards of any instance wait in the store for room. */
     void onHeapShortage(Runnable action) {
-        var _ = rosters.submit(rosters.all(), new FindHeapShortage()).thenAccept(shortages -> {
+        var _ = shards.submit(shards.all(), new FindHeapShortage()).thenAccept(shortages -> {
             if (!shortages.isEmpty()) {
                 action.run();
             }
         });
     }
 
-    /** The rosters whose owners lack the bean of this kind, each with the name of its owner. */
-    public Map<Integer, String> strandedRosters() {
-        return rosters.all().stream()
-                .filter(key -> rosters.owner(key)
+    /** The shards whose owners lack the bean of this kind, each with the name of its owner. */
+    public Map<Integer, String> strandedShards() {
+        return shards.all().stream()
+                .filter(key -> shards.owner(key)
                         .filter(owner -> !KindDirectory.kindsOf(owner).contains(name()))
                         .isPresent())
-                .collect(Collectors.toMap(key -> key, rosters::ownerName));
+                .collect(Collectors.toMap(key -> key, shards::ownerName));
     }
 
     /** How late the turns of this kind are at this instance. */
@@ -263,15 +263,15 @@ public final class RunningKind {
         return metrics.lateness();
     }
 
-    private RosterCount countOwnWorkers() {
-        return rosters
-                .submit(rosters.own(), new RosterQuery.CountWorkers())
+    private ShardCount countOwnWorkers() {
+        return shards
+                .submit(shards.own(), new ShardQuery.CountWorkers())
                 .toCompletableFuture()
                 .orTimeout(1, TimeUnit.SECONDS)
                 .join()
                 .values()
                 .stream()
-                .reduce(RosterCount.NONE, RosterCount::plus);
+                .reduce(ShardCount.NONE, ShardCount::plus);
     }
 
     /** Whether this instance has the Worker bean, and so takes turns. */
@@ -300,7 +300,7 @@ public final class RunningKind {
         return replicas;
     }
 
-    public Rosters rosters() {
-        return rosters;
+    public Shards shards() {
+        return shards;
     }
 }

@@ -57,7 +57,7 @@ final class RunningKinds {
     private final EngineSettings settings;
     private final WallClock clock;
 
-    /** Starts no thread before the first follow-up. After the stop, the next owners of the rosters forward the rest. */
+    /** Starts no thread before the first follow-up. After the stop, the next owners of the shards forward the rest. */
     private final ScheduledExecutorService forwarding = new ScheduledThreadPoolExecutor(
             FORWARDING_THREADS,
             new CustomizableThreadFactory("worker-follow-ups-"),
@@ -81,8 +81,8 @@ final class RunningKinds {
     }
 
     /**
-     * Starts the turn loop of each kind, and the loop that loads and saves all kinds. They must run before rosters
-     * arrive, or the turns in those rosters would be late. The {@code Workers} beans work from here on.
+     * Starts the turn loop of each kind, and the loop that loads and saves all kinds. They must run before shards
+     * arrive, or the turns in those shards would be late. The {@code Workers} beans work from here on.
      */
     RunningKind.Shared start(
             GridMember member, InstanceStore store, DispatchProperties properties, TaskFailures failures) {
@@ -90,7 +90,7 @@ final class RunningKinds {
         events = Optional.of(parts.events());
         parts.directory().warnOfMissingKinds();
         declared.forEach((name, client) -> kinds.put(name, new RunningKind(client, parts)));
-        // All kinds have their rosters at the same instances, so one monitor serves them all
+        // All kinds have their shards at the same instances, so one monitor serves them all
         monitor = kinds.values().stream()
                 .findAny()
                 .map(any ->
@@ -121,9 +121,9 @@ final class RunningKinds {
                         .toList();
         KindPauses pauses = store.findPauses(member);
         new OwnerClocks(clock, clusterClock).registerAt(hazelcast);
-        var rosters = new KindView<>(kinds, RunningKind::rosters);
-        HeapSurvey heaps = new HeapSurvey(
-                instances, rosters, 1 + properties.cluster().backups(), CurrentTurn::bytesOfAllFollowUps);
+        var shards = new KindView<>(kinds, RunningKind::shards);
+        HeapSurvey heaps =
+                new HeapSurvey(instances, shards, 1 + properties.cluster().backups(), CurrentTurn::bytesOfAllFollowUps);
         HeapBudget heap = new HeapBudget(heaps::measure, System::nanoTime);
         Acknowledgments acknowledgments = Acknowledgments.register(hazelcast, instances.process());
         Map<String, KindClient<?>> clients = new KindView<>(kinds, RunningKind::client);
@@ -131,7 +131,7 @@ final class RunningKinds {
                 new FollowUpDelivery(clients::get, clock), this::forwardLater, failures.of("follow-ups"));
         CrashCheck crashes =
                 store.membership().map(MembershipService::crashCheck).orElse(CrashCheck.NONE);
-        var stored = new WorkerStore.Kinds(rosters, clients, new KindView<>(kinds, kind -> kind.keepEnded));
+        var stored = new WorkerStore.Kinds(shards, clients, new KindView<>(kinds, kind -> kind.keepEnded));
         store.workers()
                 .ifPresent(opened -> opened.connect(hazelcast, instances, acknowledgments, heap, crashes, stored));
         InstanceSurvey survey =

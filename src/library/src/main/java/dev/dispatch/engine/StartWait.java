@@ -16,7 +16,7 @@ final class StartWait {
     /** How long the start waits for a permit. That is long enough to take over from instances on crashed hosts. */
     private static final Duration PERMIT_TIMEOUT = Duration.ofSeconds(20);
 
-    /** How long the start waits for the rosters that other instances load. */
+    /** How long the start waits for the shards that other instances load. */
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(30);
 
     private final InstanceStore store;
@@ -64,7 +64,7 @@ final class StartWait {
         isOver = true;
     }
 
-    /** Waits until all rosters are loaded, so that an {@code ApplicationRunner} finds all its workers. */
+    /** Waits until all shards are loaded, so that an {@code ApplicationRunner} finds all its workers. */
     private void awaitLoaded(WorkerStore opened) {
         startup.waitsFor(() -> "the workers to load from the store");
         opened.awaitLoaded();
@@ -72,14 +72,14 @@ final class StartWait {
         long start = System.nanoTime();
         while (System.nanoTime() - start < LOAD_TIMEOUT.toNanos()
                 && mayOthersLoad(opened)
-                && !kinds.all().allMatch(kind -> kind.rosters().wereLoaded())) {
+                && !kinds.all().allMatch(kind -> kind.shards().wereLoaded())) {
             // If the others cannot load all workers, they need the heap of this instance
             kinds.all().forEach(kind -> kind.onHeapShortage(drain::allowPromotion));
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
         }
     }
 
-    /** False if the store is away, or if this instance holds no rosters and too few others run. */
+    /** False if the store is away, or if this instance holds no shards and too few others run. */
     private boolean mayOthersLoad(WorkerStore opened) {
         return (state() == Instance.State.JOINING || opened.status().isProgressing(System.nanoTime()))
                 && (state() != Instance.State.DRAINED || gate.hasEnoughInstances());

@@ -130,7 +130,7 @@ final class TurnStart {
         }
     }
 
-    /** Asks for this instance's share of the rosters, and runs what is due in them. */
+    /** Asks for this instance's share of the shards, and runs what is due in them. */
     synchronized void begin() {
         if (turnsAreWaiting) {
             turnsAreWaiting = false;

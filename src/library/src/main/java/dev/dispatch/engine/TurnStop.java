@@ -22,7 +22,7 @@ record TurnStop(GridMember member, RunningKinds kinds, Duration timeout) {
     /** How long a stopping instance tries to find out whether other instances stay. */
     private static final Duration DECISION_TIMEOUT = Duration.ofSeconds(5);
 
-    /** How long a stopping instance goes on taking turns while its rosters migrate. */
+    /** How long a stopping instance goes on taking turns while its shards migrate. */
     private static final Duration MIGRATION_TIMEOUT = Duration.ofSeconds(30);
 
     /** How long turns may take to end after their interrupt. */
@@ -30,10 +30,10 @@ record TurnStop(GridMember member, RunningKinds kinds, Duration timeout) {
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
-    /** Hands the rosters over, and ends the turns. The messages that callers wait for are still handled afterwards. */
+    /** Hands the shards over, and ends the turns. The messages that callers wait for are still handled afterwards. */
     void endTurns() {
         kinds.phases().forEach(TurnPhases::beginStop);
-        handOverRosters();
+        handOverShards();
         kinds.phases().forEach(TurnPhases::endTurns);
         awaitRunningTurns();
         kinds.phases().forEach(TurnPhases::answerCallsOnly);
@@ -48,10 +48,10 @@ record TurnStop(GridMember member, RunningKinds kinds, Duration timeout) {
     }
 
     /**
-     * The instance goes on taking turns while its rosters migrate, so a worker waits only for the migration of its own
-     * roster. If too few instances stay, the rosters remain here until the last save.
+     * The instance goes on taking turns while its shards migrate, so a worker waits only for the migration of its own
+     * shard. If too few instances stay, the shards remain here until the last save.
      */
-    private void handOverRosters() {
+    private void handOverShards() {
         Handover handover = member.handover();
         BooleanSupplier mayAct = () -> isMemberRunning()
                 && gate().hasEnoughInstances()
@@ -66,7 +66,7 @@ record TurnStop(GridMember member, RunningKinds kinds, Duration timeout) {
      * turns at once.
      */
     private void awaitRunningTurns() {
-        // With too few instances, rosters accept no results, so the turns would be repeated anyway
+        // With too few instances, shards accept no results, so the turns would be repeated anyway
         if (member.handover().drainWhile(() -> await(this::haveTurnsEnded, timeout, gate()::hasEnoughInstances))) {
             return;
         }

@@ -2,7 +2,7 @@ package dev.dispatch.worker;
 
 import dev.dispatch.engine.call.KindWorkers;
 import dev.dispatch.engine.testkit.ManualClock;
-import dev.dispatch.engine.testkit.ManualRoster;
+import dev.dispatch.engine.testkit.ManualShard;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,7 +30,7 @@ import tools.jackson.databind.json.JsonMapper;
  * each turn or message.
  */
 public final class TestWorkers<S> extends KindWorkers<S> {
-    private final ManualRoster<S> roster;
+    private final ManualShard<S> shard;
 
     /** With Jackson's default mapper, and the modules on the class path. */
     public TestWorkers(Worker<S> worker, Class<S> state, Instant start) {
@@ -39,7 +39,7 @@ public final class TestWorkers<S> extends KindWorkers<S> {
 
     /** With the mapper of the application, for states that need its settings or serializers. */
     public TestWorkers(Worker<S> worker, Class<S> state, Instant start, JsonMapper mapper) {
-        this(ManualRoster.of(worker, state, new ManualClock(start), mapper));
+        this(ManualShard.of(worker, state, new ManualClock(start), mapper));
     }
 
     /**
@@ -52,14 +52,14 @@ public final class TestWorkers<S> extends KindWorkers<S> {
 
     /** Shares the clock of another kind, and uses the mapper of the application. */
     public TestWorkers(Worker<S> worker, Class<S> state, TestWorkers<?> other, JsonMapper mapper) {
-        this(ManualRoster.of(worker, state, other.roster.clock(), mapper));
+        this(ManualShard.of(worker, state, other.shard.clock(), mapper));
     }
 
     /** Also for {@link AutoConfigureTestWorkers}, by reflection. */
-    private TestWorkers(ManualRoster<S> roster) {
-        super(roster, roster.clock()::now);
-        this.roster = roster;
-        roster.clock().add(watches);
+    private TestWorkers(ManualShard<S> shard) {
+        super(shard, shard.clock()::now);
+        this.shard = shard;
+        shard.clock().add(watches);
     }
 
     private static JsonMapper defaultMapper() {
@@ -68,29 +68,29 @@ public final class TestWorkers<S> extends KindWorkers<S> {
 
     @Override
     public OnCommit<S> afterTurn(Turn turn) {
-        roster.clock().requireOwnTurn();
+        shard.clock().requireOwnTurn();
         return super.afterTurn(turn);
     }
 
     /** Sets {@code max-attempts} for the turns and messages of this kind, and returns this object. */
     public TestWorkers<S> maxAttempts(int attempts) {
-        roster.setMaxAttempts(attempts);
+        shard.setMaxAttempts(attempts);
         return this;
     }
 
     /** The dead letters of this kind, the oldest first. */
     public List<DeadLetterEvent> deadLetters() {
-        return roster.deadLetters();
+        return shard.deadLetters();
     }
 
     /** A clock in UTC that always shows {@link #now}, for the code under test. */
     public Clock clock() {
-        return roster.clock().asClock();
+        return shard.clock().asClock();
     }
 
     /** The present time of the test. */
     public Instant now() {
-        return roster.clock().now();
+        return shard.clock().now();
     }
 
     /**
@@ -100,7 +100,7 @@ public final class TestWorkers<S> extends KindWorkers<S> {
      * @throws AssertionError if an assertion fails in a turn or a listener; the clock then stays at that time
      */
     public void pass(Duration time) {
-        roster.clock().pass(time);
+        shard.clock().pass(time);
     }
 
     /**
@@ -110,7 +110,7 @@ public final class TestWorkers<S> extends KindWorkers<S> {
      * @throws IllegalArgumentException if the time is negative
      */
     public void jump(Duration time) {
-        roster.clock().jump(time);
+        shard.clock().jump(time);
     }
 
     /**
@@ -121,6 +121,6 @@ public final class TestWorkers<S> extends KindWorkers<S> {
      * @throws AssertionError if an assertion fails in the turn or a listener
      */
     public boolean step() {
-        return roster.clock().step(roster);
+        return shard.clock().step(shard);
     }
 }

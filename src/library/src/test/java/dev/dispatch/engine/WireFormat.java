@@ -13,9 +13,9 @@ import dev.dispatch.engine.member.transport.SampleBatch;
 import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.metrics.TaskFailures;
 import dev.dispatch.engine.model.CommandHandler;
-import dev.dispatch.engine.model.RosterMail;
-import dev.dispatch.engine.model.RosterSnapshot;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
+import dev.dispatch.engine.model.ShardMail;
+import dev.dispatch.engine.model.ShardSnapshot;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.value.TurnResult;
@@ -54,14 +54,14 @@ public final class WireFormat {
     static final Map<Class<?>, String> ORDINALS = Map.of(
             SampleBatch.STATUS, "frame-status",
             TurnResult.Outcome.class, "turn-outcome",
-            RosterMail.SendResult.class, "send-result",
+            ShardMail.SendResult.class, "send-result",
             CommandHandler.UpdateResult.class, "update-result",
             ApplyOutbox.Result.class, "outbox-result",
             Envelope.Status.class, "envelope-status"); // in the hash of a mark
 
     /** The classes that travel with the components of other records. */
     private static final Map<Class<?>, List<Class<?>>> SENT_AS = Map.of(
-            WorkerRoster.class, List.of(RosterSnapshot.class),
+            Shard.class, List.of(ShardSnapshot.class),
             DurableCommand.class, List.of(DurableCommand.Request.class));
 
     private final Config withoutStore = config(Optional.empty());

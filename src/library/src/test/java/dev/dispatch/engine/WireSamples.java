@@ -11,16 +11,16 @@ import dev.dispatch.engine.member.MemberConfig;
 import dev.dispatch.engine.member.RecordCodec;
 import dev.dispatch.engine.member.internals.HazelcastInternals;
 import dev.dispatch.engine.member.transport.SampleBatch;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.history.Activity;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
 import java.time.DayOfWeek;
@@ -68,7 +68,7 @@ final class WireSamples {
                 Duration.ofMillis(6),
                 DayOfWeek.MONDAY);
 
-        Map<String, String> samples = new HashMap<>(rosterSamples());
+        Map<String, String> samples = new HashMap<>(shardSamples());
         samples.put("record-components", serialized(converted, converting));
         samples.put("batch", serialized(SampleBatch.of(service(member).toData("payload")), member));
         samples.put(
@@ -118,21 +118,21 @@ final class WireSamples {
     }
 
     /** The hashes that one instance computes and another one compares. */
-    private static Map<String, String> rosterSamples() {
-        WorkerRoster roster = WorkerRoster.stored(Mark.NONE, 1);
-        roster.commands().enlist(new UUID(0, 1), NewWorkers.of(WORKERS), NOW);
+    private static Map<String, String> shardSamples() {
+        Shard shard = Shard.stored(ShardVersion.NONE, 1);
+        shard.commands().enlist(new UUID(0, 1), NewWorkers.of(WORKERS), NOW);
         Message message = new Message(new UUID(2, 3), "Max", "type", STATE, "key", NOW, null, null);
-        roster.mail().send(message, null, KeyCheck.NONE, 1, NOW);
-        long revision = roster.snapshot().entries()[0].revision();
-        roster.terminate(new UUID(0, 4), Selection.of("Max"), NOW + 1);
-        Mark mark = Objects.requireNonNull(roster.snapshot().saves()).mark();
+        shard.mail().send(message, null, KeyCheck.NONE, 1, NOW);
+        long revision = shard.snapshot().entries()[0].revision();
+        shard.terminate(new UUID(0, 4), Selection.of("Max"), NOW + 1);
+        ShardVersion version = Objects.requireNonNull(shard.snapshot().saves()).version();
 
-        WorkerRoster inMemory = new WorkerRoster();
+        Shard inMemory = new Shard();
         inMemory.commands().enlist(new UUID(0, 1), NewWorkers.of(WORKERS), NOW);
         inMemory.terminate(new UUID(0, 2), Selection.of("Zoë"), NOW + 1);
         return Map.of(
                 "revision", "" + revision,
-                "mark", mark.number() + " " + mark.hash(),
+                "shard-version", version.number() + " " + version.hash(),
                 "tombstone", inMemory.snapshot().tombstones().names()[0]);
     }
 

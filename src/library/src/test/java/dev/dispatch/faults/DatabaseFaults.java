@@ -99,7 +99,7 @@ record DatabaseFaults(Run run, Cluster cluster, Row row) {
         cluster.restoreDatabase();
         long restored = currentTimeMillis();
         row.add(WHOLE, cluster.awaitWhole() - restored, RECOVERY);
-        // Each instance compares its rosters with the store in this time
+        // Each instance compares its shards with the store in this time
         holdUntil(restored + 6_000);
     }
 

@@ -22,7 +22,7 @@ final class Turns {
     private final Map<Attempt, Long> ends = new HashMap<>();
 
     /**
-     * {@code number} counts the turns in the state from which the attempt began. No roster grants an attempt before
+     * {@code number} counts the turns in the state from which the attempt began. No shard grants an attempt before
      * {@code dueAt}.
      */
     record Attempt(Instance instance, String worker, long number, long dueAt, long begin) {}

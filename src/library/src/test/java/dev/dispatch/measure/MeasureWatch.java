@@ -1,7 +1,7 @@
 package dev.dispatch.measure;
 
 import dev.dispatch.engine.boot.EngineInternals;
-import dev.dispatch.engine.cluster.RosterClient;
+import dev.dispatch.engine.cluster.ShardClient;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.FreePorts;
@@ -44,7 +44,7 @@ public final class MeasureWatch {
     private final Queue<Long> turnDelays = new ConcurrentLinkedQueue<>();
     private final List<ProcessHandle> processes;
     private final Workers<Lot> lots;
-    private final RosterClient rosters;
+    private final ShardClient shards;
     private final String ownName;
 
     record Lot(long changedAt, boolean isUpdated, int periodSeconds, String text) {
@@ -80,7 +80,7 @@ public final class MeasureWatch {
     private MeasureWatch(ConfigurableApplicationContext application, List<ProcessHandle> processes) {
         this.processes = processes;
         this.lots = DispatchExtension.workers(application, "lots");
-        this.rosters = EngineInternals.kind(application, "lots").rosters();
+        this.shards = EngineInternals.kind(application, "lots").shards();
         this.ownName = application.getBean(WorkerInstances.class).ownName();
     }
 
@@ -129,7 +129,7 @@ public final class MeasureWatch {
         phase("watched", names);
         watches.forEach(WorkerWatch::close);
         phase("not watched", names);
-        rosters.terminate(UUID.randomUUID(), Selection.ALL, System.currentTimeMillis());
+        shards.terminate(UUID.randomUUID(), Selection.ALL, System.currentTimeMillis());
     }
 
     private void onChange(Status<Lot> lot) {

@@ -39,7 +39,7 @@ enum Fault {
     /** Rows of the outbox and loads may have to wait for room. */
     SMALL_HEAP;
 
-    /** Whether this fault alone can crash all copies of a roster, or leave them on a side that loses. */
+    /** Whether this fault alone can crash all copies of a shard, or leave them on a side that loses. */
     boolean mayTakeAllCopies(int instances) {
         return switch (this) {
             case CRASH_OF_ALL, SPLIT, SPLIT_FROM_DATABASE, SPLIT_OF_ALL, ASYMMETRIC_SPLIT -> true;

@@ -1,6 +1,6 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -29,7 +29,7 @@ final class FaultInjector {
     /** Whether delayed calls arrive after minutes. */
     boolean hasLongDelays;
 
-    private Consumer<RosterCheckpoint> commitHook = checkpoint -> {};
+    private Consumer<ShardCheckpoint> commitHook = checkpoint -> {};
 
     FaultInjector(WorkerSimulation world) {
         this.world = world;
@@ -51,7 +51,7 @@ final class FaultInjector {
     }
 
     /** Runs an action once, just before the first commit for which the condition holds is sent. */
-    void atCommit(Predicate<RosterCheckpoint> condition, Runnable action) {
+    void atCommit(Predicate<ShardCheckpoint> condition, Runnable action) {
         commitHook = checkpoint -> {
             if (!world.haveFaultsEnded && condition.test(checkpoint)) {
                 commitHook = later -> {};
@@ -60,7 +60,7 @@ final class FaultInjector {
         };
     }
 
-    void beforeCommit(SimulatedInstance saver, Collection<RosterCheckpoint> checkpoints) {
+    void beforeCommit(SimulatedInstance saver, Collection<ShardCheckpoint> checkpoints) {
         checkpoints.forEach(checkpoint -> commitHook.accept(checkpoint));
         if (armed != null) {
             later(world.random.nextInt(2 * world.scenario.databaseMillis()), () -> fire(saver));
@@ -155,7 +155,7 @@ final class FaultInjector {
         return time.now() < activeUntil.getOrDefault(fault, 0L);
     }
 
-    /** The delay of a late message. In a few schedules, calls arrive after their rosters have forgotten the retries. */
+    /** The delay of a late message. In a few schedules, calls arrive after their shards have forgotten the retries. */
     long delay(boolean isCall) {
         int millis = isCall && hasLongDelays ? 125_000 : world.random.nextInt(world.any(List.of(200, 3_000, 12_000)));
         return lasting(millis) - time.now();

@@ -1,6 +1,6 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.simulation.SimulatedMessage.Behavior;
 import dev.dispatch.simulation.SimulatedMessage.Way;
@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Faults that are aimed at the owner of a busy roster, and timed to bring out a {@link PlantedBug}. Random faults need
+ * Faults that are aimed at the owner of a busy shard, and timed to bring out a {@link PlantedBug}. Random faults need
  * hundreds of schedules for some bugs. A script needs only a few, whatever the seeds are.
  */
 enum FaultScript {
@@ -57,7 +57,7 @@ enum FaultScript {
         }
     },
 
-    /** The outbox has more than fits. Then all instances restart with heaps that are too small for their roster. */
+    /** The outbox has more than fits. Then all instances restart with heaps that are too small for their shard. */
     MORE_THAN_FITS(2, 15_000, Fault.SMALL_HEAP, Fault.CRASH_OF_ALL) {
         @Override
         void afterFirstFault(WorkerSimulation world) {
@@ -85,10 +85,9 @@ enum FaultScript {
     },
 
     /**
-     * Exchanges time out and are repeated. Turns become overdue meanwhile, so one exchange ends an attempt and begins
-     * the next.
+     * Polls time out and are repeated. Turns become overdue meanwhile, so one poll ends an attempt and begins the next.
      */
-    REPEATED_EXCHANGES(2, 40_000, Fault.LOST_BACKUPS),
+    REPEATED_POLLS(2, 40_000, Fault.LOST_BACKUPS),
 
     /**
      * The owner crashes while it saves rows of the outbox. Its commit arrives in the next epoch, so the store refuses
@@ -102,7 +101,7 @@ enum FaultScript {
         }
     },
 
-    /** Some copies of calls arrive after their roster has forgotten the calls. */
+    /** Some copies of calls arrive after their shard has forgotten the calls. */
     VERY_LATE_CALLS(1, 3_000, Fault.DELAYED_SENDS) {
         @Override
         void afterFirstFault(WorkerSimulation world) {
@@ -129,8 +128,8 @@ enum FaultScript {
             world.faults.atCommit(any -> hasStaleBackup(world), () -> {
                 long nextEpoch = world.database.rows.list.epoch() + 1;
                 world.database.holdNextWriteUntil(() -> world.owned(0)
-                        .map(SimulatedReplica::roster)
-                        .anyMatch(roster -> roster != null && roster.isComparedIn(nextEpoch)));
+                        .map(SimulatedReplica::shard)
+                        .anyMatch(shard -> shard != null && shard.isComparedIn(nextEpoch)));
                 crashReplicas(world, 1);
             });
             keepBusy(world, millis);
@@ -138,7 +137,7 @@ enum FaultScript {
     },
 
     /**
-     * Owner and backup crash during a commit. The callers survive, and repeat their saved calls on a roster that was
+     * Owner and backup crash during a commit. The callers survive, and repeat their saved calls on a shard that was
      * loaded again.
      */
     RELOAD_DURING_CALLS(5, 1_000, Fault.MIGRATION, Fault.CRASH) {
@@ -271,7 +270,7 @@ enum FaultScript {
             Scenario.Mode mode = fitsAllModes ? modes[random.nextInt(modes.length)] : Scenario.Mode.STORED;
             return Scenario.withMessages(mode, faults, targets, instances, random.nextBoolean() ? 2 : 20);
         }
-        return Scenario.withOneRoster(
+        return Scenario.withOneShard(
                 this == PRIMARY_RESTARTS || this == LONG_SAVES ? Scenario.Mode.PREFER_STORED : Scenario.Mode.STORED,
                 faults,
                 instances,
@@ -306,7 +305,7 @@ enum FaultScript {
         return replicas(world).stream().anyMatch(member -> member.replicas[0].hasGap);
     }
 
-    private static boolean hasFollowUps(RosterCheckpoint checkpoint) {
+    private static boolean hasFollowUps(ShardCheckpoint checkpoint) {
         return !checkpoint.mail().followUps().isEmpty();
     }
 

@@ -11,7 +11,7 @@ record Guarantees(WorkerSimulation world) {
     }
 
     /**
-     * Whether two attempts of a worker must not overlap. They may in a freeze or a split, or if the roster has lost its
+     * Whether two attempts of a worker must not overlap. They may in a freeze or a split, or if the shard has lost its
      * memory.
      */
     boolean keepsAttemptsApart(String name) {

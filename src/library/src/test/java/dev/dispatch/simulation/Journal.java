@@ -8,9 +8,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attempts that one copy of a roster has committed, as far as they have handled or sent messages. Only the checks
- * use a journal. It follows its roster to other replicas and through the store, so it tells which attempts count after
- * a failover, even if their worker has ended.
+ * The attempts that one copy of a shard has committed, as far as they have handled or sent messages. Only the checks
+ * use a journal. It follows its shard to other replicas and through the store, so it tells which attempts count after a
+ * failover, even if their worker has ended.
  *
  * @param steps the oldest first
  */

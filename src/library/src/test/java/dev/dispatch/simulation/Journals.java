@@ -1,9 +1,9 @@
 package dev.dispatch.simulation;
 
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.value.Mark;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.Shard;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.simulation.SimulatedWorkers.Origin;
 import java.util.ArrayList;
@@ -24,13 +24,13 @@ final class Journals {
     /** By the stamp of their states. */
     private final Map<Integer, Journal.Step> steps = new HashMap<>();
 
-    private final Map<Mark, Journal> checkpoints = new HashMap<>();
+    private final Map<ShardVersion, Journal> checkpoints = new HashMap<>();
 
     Journals(WorkerSimulation world) {
         this.world = world;
     }
 
-    /** Notes an attempt that a roster may commit later. */
+    /** Notes an attempt that a shard may commit later. */
     void offer(Journal.Step step) {
         steps.put(step.state().stamp(), step);
     }
@@ -52,33 +52,32 @@ final class Journals {
         return lineage;
     }
 
-    /** The journal that the store has together with this mark. */
-    Journal at(Mark mark) {
-        return checkpoints.getOrDefault(mark, Journal.EMPTY);
+    /** The journal that the store has together with this version. */
+    Journal at(ShardVersion version) {
+        return checkpoints.getOrDefault(version, Journal.EMPTY);
     }
 
     /** Runs an operation at an owner or a backup, and updates the journal of that replica. */
-    <R extends @Nullable Object> R process(
-            EntryProcessor<Integer, WorkerRoster, R> operation, SimulatedReplica replica) {
+    <R extends @Nullable Object> R process(EntryProcessor<Integer, Shard, R> operation, SimulatedReplica replica) {
         if (world.scenario.targets().isEmpty()) {
             return operation.process(replica.entry);
         }
-        WorkerRoster before = replica.roster();
+        Shard before = replica.shard();
         List<WorkerSnapshot> receivers = receivers(replica);
         R result = operation.process(replica.entry);
-        WorkerRoster after = replica.roster();
+        Shard after = replica.shard();
         if (after == null) {
             replica.journal = Journal.EMPTY;
         } else if (after == before) {
             receivers.forEach(old -> noticeCommit(old, after, replica));
         } else if (world.scenario.hasStore()) {
-            replica.journal = at(after.saveLog().storedMark());
+            replica.journal = at(after.saveLog().storedVersion());
         } else { // after a merge, only the winning states tell what counts
             replica.journal = new Journal(receivers(replica).stream()
                     .flatMap(worker -> lineage(world.workers.origin(worker)).stream())
                     .toList());
         }
-        if (result instanceof RosterCheckpoint checkpoint) {
+        if (result instanceof ShardCheckpoint checkpoint) {
             checkpoints.put(checkpoint.to(), replica.journal);
         }
         return result;
@@ -90,10 +89,10 @@ final class Journals {
                 .toList();
     }
 
-    private void noticeCommit(WorkerSnapshot old, WorkerRoster roster, SimulatedReplica replica) {
-        WorkerSnapshot worker = roster.find(old.name());
+    private void noticeCommit(WorkerSnapshot old, Shard shard, SimulatedReplica replica) {
+        WorkerSnapshot worker = shard.find(old.name());
         if (worker == null || worker.enlistedAt() != old.enlistedAt()) {
-            worker = Stream.concat(roster.recentlyEnded().stream(), Stream.ofNullable(roster.lastEnd(old.name())))
+            worker = Stream.concat(shard.recentlyEnded().stream(), Stream.ofNullable(shard.lastEnd(old.name())))
                     .filter(ended -> ended.name().equals(old.name()) && ended.enlistedAt() == old.enlistedAt())
                     .reduce((earlier, later) -> later)
                     .orElseThrow();

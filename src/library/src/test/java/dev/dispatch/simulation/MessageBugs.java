@@ -1,14 +1,14 @@
 package dev.dispatch.simulation;
 
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.engine.cluster.protocol.RosterCommand;
 import dev.dispatch.engine.cluster.protocol.SendCommand;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.cluster.protocol.ShardCommand;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.Exchange;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.Poll;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 record MessageBugs(WorkerSimulation world) {
 
     /** Replaces the command of a call that has arrived at the owner. */
-    RosterCommand<?> tamper(RosterCommand<?> command, WorkerRoster roster) {
+    ShardCommand<?> tamper(ShardCommand<?> command, Shard shard) {
         if (!(command instanceof SendCommand.Send send)) {
             return command;
         }
-        Integer answer = roster.processedCommands().answerTo(send.command());
+        Integer answer = shard.processedCommands().answerTo(send.command());
         boolean isForgotten = answer != null
                 && world.bug
                         == (send.isConflict(send.answers().decode(answer))
@@ -42,12 +42,12 @@ record MessageBugs(WorkerSimulation world) {
 
     /** Replaces what the backup runs after the owner has run this command. */
     @SuppressWarnings("unchecked") // nobody reads the answer of a backup
-    <R extends @Nullable Object> @Nullable EntryProcessor<Integer, WorkerRoster, R> tamperBackup(
-            @Nullable EntryProcessor<Integer, WorkerRoster, R> replay, Object command) {
+    <R extends @Nullable Object> @Nullable EntryProcessor<Integer, Shard, R> tamperBackup(
+            @Nullable EntryProcessor<Integer, Shard, R> replay, Object command) {
         return world.bug == PlantedBug.BACKUP_CHECKS_LIMIT
-                        && (Object) replay instanceof RosterCommand.Timed<?> timed
+                        && (Object) replay instanceof ShardCommand.Timed<?> timed
                         && timed.command() instanceof SendCommand.Accept
-                ? (EntryProcessor<Integer, WorkerRoster, R>) command
+                ? (EntryProcessor<Integer, Shard, R>) command
                 : replay;
     }
 
@@ -82,11 +82,11 @@ record MessageBugs(WorkerSimulation world) {
                 effects);
     }
 
-    /** Replaces the answer to an exchange. */
-    Exchange.Answer tamper(Exchange.Answer answer) {
+    /** Replaces the answer to a poll. */
+    Poll.Answer tamper(Poll.Answer answer) {
         return world.bug != PlantedBug.UNSAVED_KEY_IS_IGNORED
                 ? answer
-                : new Exchange.Answer(
+                : new Poll.Answer(
                         answer.due().stream().map(MessageBugs::withoutRepeat).toList(),
                         answer.revoked(),
                         answer.nextTurnAt(),
@@ -95,7 +95,7 @@ record MessageBugs(WorkerSimulation world) {
                         answer.hasSuspect(),
                         answer.awaitsSave(),
                         answer.recordedAt(),
-                        answer.isAtHome(),
+                        answer.isAtRecordedOwner(),
                         answer.events(),
                         answer.pipelines());
     }
@@ -134,8 +134,8 @@ record MessageBugs(WorkerSimulation world) {
     }
 
     /** Replaces a checkpoint before its commit is sent. */
-    RosterCheckpoint tamper(RosterCheckpoint checkpoint) {
-        RosterCheckpoint.Mail mail = checkpoint.mail();
+    ShardCheckpoint tamper(ShardCheckpoint checkpoint) {
+        ShardCheckpoint.Mail mail = checkpoint.mail();
         PlantedBug bug = world.bug;
         if (bug == PlantedBug.FOLLOW_UP_PRECEDES_SAVE) {
             mail.followUps().forEach(world.database.rows::addToOutbox);
@@ -163,14 +163,14 @@ record MessageBugs(WorkerSimulation world) {
                     each.failure()));
         }
         boolean lacksFollowUps = bug == PlantedBug.FOLLOW_UP_IS_NOT_SAVED || bug == PlantedBug.FOLLOW_UP_PRECEDES_SAVE;
-        return new RosterCheckpoint(
+        return new ShardCheckpoint(
                 checkpoint.from(),
                 checkpoint.to(),
                 checkpoint.workers(),
                 checkpoint.isFull(),
                 checkpoint.skipped(),
                 checkpoint.receipts(),
-                new RosterCheckpoint.Mail(
+                new ShardCheckpoint.Mail(
                         messages,
                         removed,
                         bug == PlantedBug.KEY_IS_NOT_SAVED ? List.of() : mail.keys(),

@@ -1,6 +1,6 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.value.MailSnapshot;
 import dev.dispatch.engine.model.value.OutboxRow;
@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 
-/** Where each message is at one moment, either in the store or in the rosters of the owners. */
+/** Where each message is at one moment, either in the store or in the shards of the owners. */
 final class MessageCensus {
 
     enum Place {
@@ -41,7 +41,7 @@ final class MessageCensus {
     /** What a crash of all instances would leave now. */
     static MessageCensus ofStore(WorkerSimulation world) {
         MessageCensus census = new MessageCensus(world);
-        world.database.rows.marks.values().forEach(mark -> census.add(world.journals.at(mark)));
+        world.database.rows.versions.values().forEach(version -> census.add(world.journals.at(version)));
         world.database.rows.mail.messages().forEach(census::add);
         return census;
     }
@@ -49,11 +49,11 @@ final class MessageCensus {
     static MessageCensus ofOwners(WorkerSimulation world) {
         MessageCensus census = new MessageCensus(world);
         world.keys.stream().flatMap(world::owned).forEach(replica -> {
-            WorkerRoster roster = replica.roster();
-            if (roster != null) {
-                MailSnapshot mail = roster.snapshot().mail();
+            Shard shard = replica.shard();
+            if (shard != null) {
+                MailSnapshot mail = shard.snapshot().mail();
                 census.add(replica.journal);
-                roster.mail().unchecked().forEach(message -> census.unchecked.add(message.id()));
+                shard.mail().unchecked().forEach(message -> census.unchecked.add(message.id()));
                 mail.messages().forEach(census::add);
                 mail.followUps().forEach(followUp -> census.add(followUp.row()));
             }

@@ -3,7 +3,7 @@ package dev.dispatch.simulation;
 import dev.dispatch.engine.cluster.protocol.DurableCommand;
 import dev.dispatch.engine.cluster.protocol.MessageCommand;
 import dev.dispatch.engine.cluster.protocol.SendCommand;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.value.MailSnapshot;
@@ -83,8 +83,8 @@ final class MessageChecker {
     }
 
     private static boolean lacksWorker(SimulatedReplica replica, SendCommand.Send send) {
-        WorkerRoster roster = replica.roster();
-        return roster != null && roster.find(send.message().name()) == null;
+        Shard shard = replica.shard();
+        return shard != null && shard.find(send.message().name()) == null;
     }
 
     /** Only for an absent worker may a sender depend on the keys in the store. */
@@ -97,10 +97,10 @@ final class MessageChecker {
      * limit.
      */
     private void checkBound(SimulatedReplica replica) {
-        WorkerRoster roster = replica.roster();
-        int size = roster == null
+        Shard shard = replica.shard();
+        int size = shard == null
                 ? 0
-                : roster.mailOperations().mailbox(Target.STEADY.name()).size();
+                : shard.mailOperations().mailbox(Target.STEADY.name()).size();
         world.require(
                 Invariant.MAILBOX_IS_BOUNDED,
                 size <= world.scenario.settings().maxMessages() || world.guarantees.mayOverfillMailboxes(),
@@ -109,11 +109,11 @@ final class MessageChecker {
 
     /** Whether a backup is about to replay a send for the first time, and the owner has accepted that send. */
     boolean isNewAndAccepted(Object command, @Nullable Object answer, SimulatedReplica backup) {
-        WorkerRoster roster = backup.roster();
+        Shard shard = backup.shard();
         return command instanceof SendCommand.Send send
-                && roster != null
-                && roster.isLoaded()
-                && roster.processedCommands().answerTo(send.command()) == null
+                && shard != null
+                && shard.isLoaded()
+                && shard.processedCommands().answerTo(send.command()) == null
                 && !send.isConflict(send.answers()
                         .decode(
                                 answer instanceof DurableCommand.Reply reply
@@ -124,7 +124,7 @@ final class MessageChecker {
     /** The sender relies on the confirmation of a backup, even if that backup has missed earlier changes. */
     void checkKept(SendCommand.Send send, SimulatedReplica backup) {
         Message message = send.message();
-        MailSnapshot mail = Objects.requireNonNull(backup.roster()).snapshot().mail();
+        MailSnapshot mail = Objects.requireNonNull(backup.shard()).snapshot().mail();
         // A merge keeps the keys of ended workers, but the journal forgets their steps
         boolean hasMergedKey = world.guarantees.mayHaveMerged()
                 && mail.keys().stream()
@@ -241,9 +241,9 @@ final class MessageChecker {
             }
         }
         world.owned(world.key(Target.STEADY.name()))
-                .map(SimulatedReplica::roster)
+                .map(SimulatedReplica::shard)
                 .filter(Objects::nonNull)
-                .flatMap(roster -> roster.mailOperations().deadLetters())
+                .flatMap(shard -> shard.mailOperations().deadLetters())
                 .forEach(this::checkCause);
     }
 

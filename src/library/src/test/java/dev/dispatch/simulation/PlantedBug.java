@@ -5,11 +5,11 @@ import dev.dispatch.engine.cluster.protocol.DurableCommand;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.cluster.protocol.UpdateCommand;
 import dev.dispatch.engine.model.SaveLog;
-import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.value.Exchange;
+import dev.dispatch.engine.model.Shard;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.Poll;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
@@ -31,20 +31,20 @@ import org.jspecify.annotations.Nullable;
  */
 enum PlantedBug {
     NONE(null, null, 0),
-    /** Save: a commit does not check the stored mark. */
-    SAVE_IGNORES_MARK(Invariant.STORED_STATE_STAYS, FaultScript.LATE_COMMITS, 2),
+    /** Save: a commit does not check the stored version. */
+    SAVE_IGNORES_VERSION(Invariant.STORED_STATE_STAYS, FaultScript.LATE_COMMITS, 2),
     /**
-     * Save: a commit checks the mark, but not the epoch. So a former owner can commit after the new owner has compared
-     * its roster.
+     * Save: a commit checks the version, but not the epoch. So a former owner can commit after the new owner has
+     * compared its shard.
      */
-    SAVE_IGNORES_EPOCH(Invariant.COMPARED_ROSTER_STAYS_CURRENT, FaultScript.COMMIT_AFTER_TAKEOVER, 1),
-    /** Compare: a roster stays although it has not passed through the stored mark. */
-    COMPARE_KEEPS_STALE_ROSTER(Invariant.STORE_CATCHES_UP, FaultScript.STALE_BACKUP_TAKES_OVER, 1),
+    SAVE_IGNORES_EPOCH(Invariant.COMPARED_SHARD_STAYS_CURRENT, FaultScript.COMMIT_AFTER_TAKEOVER, 1),
+    /** Compare: a shard stays although it has not passed through the stored version. */
+    COMPARE_KEEPS_STALE_SHARD(Invariant.STORE_CATCHES_UP, FaultScript.STALE_BACKUP_TAKES_OVER, 1),
     /** Calls: a call returns before the store has it. */
     CALL_SKIPS_STORE(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.CRASH_OF_ALL, 1),
-    /** Calls: a copy of a command also runs on a later load of its roster. */
+    /** Calls: a copy of a command also runs on a later load of its shard. */
     CALL_IGNORES_LOAD(Invariant.CALL_TAKES_EFFECT_ONCE, FaultScript.RELOAD_DURING_CALLS, 2),
-    /** Calls: a copy of a command also runs after its roster has forgotten the command. */
+    /** Calls: a copy of a command also runs after its shard has forgotten the command. */
     CALL_IGNORES_DEADLINE(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.VERY_LATE_CALLS, 1),
     /** Gate: an instance goes on acting after a loss or a freeze. */
     GATE_STAYS_OPEN(Invariant.COMMITTED_TURN_STAYS, FaultScript.SPLIT_FROM_DATABASE, 2),
@@ -52,26 +52,26 @@ enum PlantedBug {
     LIST_DROPS_THE_LIVING(Invariant.NOBODY_IS_DELISTED, FaultScript.ISOLATED_START, 2),
     /** Member list: a side with less than half never gets the list. */
     LIST_NEEDS_HALF(Invariant.CLUSTER_RECOVERS, FaultScript.SPLIT_OF_ALL, 1),
-    /** Join: an instance that rejoins brings its rosters along. */
-    JOIN_KEEPS_ROSTERS(Invariant.COMMITTED_TURN_STAYS, FaultScript.FREEZE, 6),
-    /** A database that went back: its rosters are loaded. */
+    /** Join: an instance that rejoins brings its shards along. */
+    JOIN_KEEPS_SHARDS(Invariant.COMMITTED_TURN_STAYS, FaultScript.FREEZE, 6),
+    /** A database that went back: its shards are loaded. */
     RESTORED_DATABASE_WINS(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.DATABASE_GOES_BACK, 1),
     /** Slow is not away: all statements of a save count as one silence. */
     WHOLE_SAVE_IS_ONE_WAIT(Invariant.SLOW_STORE_IS_NOT_AWAY, FaultScript.LONG_SAVES, 1),
     /** Only the primary: the store reads from a standby. */
     STANDBY_IS_TRUSTED(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.PRIMARY_RESTARTS, 2),
-    /** Wall clocks: an exchange expires the ids of commands by its wall clock. */
+    /** Wall clocks: a poll expires the ids of commands by its wall clock. */
     IDS_EXPIRE_BY_WALL_CLOCK(Invariant.CALL_TAKES_EFFECT_ONCE, FaultScript.RETRIES_WITH_WRONG_CLOCKS, 1),
     /** Each heap: the relay applies rows that do not fit. */
     OUTBOX_IGNORES_HEAP(Invariant.HEAP_IS_BOUNDED, FaultScript.MORE_THAN_FITS, 1),
-    /** Each heap: a roster is loaded although it does not fit. */
+    /** Each heap: a shard is loaded although it does not fit. */
     LOAD_IGNORES_HEAP(Invariant.HEAP_IS_BOUNDED, FaultScript.MORE_THAN_FITS, 1),
     /** The count of crashes ends with the last replica. */
     LOAD_FORGETS_CRASHES(Invariant.KILLER_IS_PAUSED, FaultScript.KILLER_ENDS_ALL, 1),
-    /** A roster forgets that an attempt runs. */
+    /** A shard forgets that an attempt runs. */
     ATTEMPT_IS_FORGOTTEN(Invariant.ONE_ATTEMPT_AT_A_TIME, FaultScript.LATE_COMMITS, 1),
     /** A result is committed although another attempt has begun since. */
-    COMMIT_WITHOUT_TOKEN(Invariant.RETRY_KEEPS_ITS_ID, FaultScript.REPEATED_EXCHANGES, 14),
+    COMMIT_WITHOUT_TOKEN(Invariant.RETRY_KEEPS_ITS_ID, FaultScript.REPEATED_POLLS, 14),
     /** An update replaces a state that has changed since the caller read it. */
     UPDATE_IGNORES_REVISION(Invariant.COMMIT_FOLLOWS_ITS_STATE, FaultScript.VERY_LATE_CALLS, 2),
     /** A row of the outbox is deleted, although its save is refused. */
@@ -81,10 +81,10 @@ enum PlantedBug {
 
     /** The save of an erasure leaves the waiting rows of the outbox. */
     ERASURE_KEEPS_OUTBOX(Invariant.ERASED_WORKER_IS_GONE, FaultScript.ERASURES, 1),
-    /** A roster forgets that it has accepted a send, and accepts a late copy too. */
+    /** A shard forgets that it has accepted a send, and accepts a late copy too. */
     SEND_IS_FORGOTTEN(Invariant.MESSAGE_TAKES_EFFECT_ONCE, FaultScript.LATE_MESSAGES, 5),
 
-    /** A roster forgets that it has refused a send, and accepts a late copy. */
+    /** A shard forgets that it has refused a send, and accepts a late copy. */
     REFUSAL_IS_FORGOTTEN(Invariant.REFUSED_MESSAGE_HAS_NO_EFFECT, FaultScript.LATE_MESSAGES, 4),
 
     /** A full mailbox accepts messages. */
@@ -126,7 +126,7 @@ enum PlantedBug {
     /** Each message moves the scheduled turn. */
     MESSAGE_DELAYS_THE_TURN(Invariant.MESSAGES_AND_TURNS_GO_ON, FaultScript.SENDERS_NEVER_PAUSE, 1),
 
-    /** A roster does not learn that an attempt has gone on with the next message, as if it had an older version. */
+    /** A shard does not learn that an attempt has gone on with the next message, as if it had an older version. */
     PIPELINE_IS_NOT_REPORTED(Invariant.ONE_ATTEMPT_AT_A_TIME, FaultScript.SENDERS_NEVER_PAUSE, 2);
 
     final @Nullable Invariant breaks;
@@ -143,12 +143,12 @@ enum PlantedBug {
         this.seed = seed;
     }
 
-    FencedTable.Outcome commit(SimulatedRows rows, long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now) {
+    FencedTable.Outcome commit(SimulatedRows rows, long epoch, Map<ShardId, ShardCheckpoint> checkpoints, long now) {
         Map<Long, OutboxRow> kept =
                 new HashMap<>(this == RECEIPT_IS_LOST || this == ERASURE_KEEPS_OUTBOX ? rows.outbox : Map.of());
         checkpoints.forEach((id, checkpoint) -> {
-            if (this == SAVE_IGNORES_MARK && epoch == rows.list.epoch()) {
-                rows.marks.put(id, checkpoint.from());
+            if (this == SAVE_IGNORES_VERSION && epoch == rows.list.epoch()) {
+                rows.versions.put(id, checkpoint.from());
             } else if (this == DELETE_BEFORE_SAVE) {
                 checkpoint.receipts().forEach(receipt -> rows.outbox.remove(receipt.id()));
             } else if (this == ERASURE_KEEPS_OUTBOX) {
@@ -163,45 +163,43 @@ enum PlantedBug {
 
     /** Replaces an operation that has arrived at the owner. */
     @SuppressWarnings("unchecked") // each replacement has the same type of answer
-    <R extends @Nullable Object> EntryProcessor<Integer, WorkerRoster, R> tamper(
-            EntryProcessor<Integer, WorkerRoster, R> operation,
+    <R extends @Nullable Object> EntryProcessor<Integer, Shard, R> tamper(
+            EntryProcessor<Integer, Shard, R> operation,
             SimulatedMember owner,
             SimulatedReplica replica,
             MessageBugs messageBugs) {
-        WorkerRoster roster = replica.roster();
+        Shard shard = replica.shard();
         Object replacement = operation;
-        if (roster != null && operation instanceof DurableCommand durable && this != NONE) {
-            DurableCommand changed = new DurableCommand(tamper(durable.request(), roster, messageBugs));
+        if (shard != null && operation instanceof DurableCommand durable && this != NONE) {
+            DurableCommand changed = new DurableCommand(tamper(durable.request(), shard, messageBugs));
             changed.setHazelcastInstance(owner.instance.hazelcast);
             replacement = changed;
-        } else if (roster != null
+        } else if (shard != null
                 && operation instanceof SaveCommand.Compare compare
-                && (this == COMPARE_KEEPS_STALE_ROSTER || this == RESTORED_DATABASE_WINS)) {
-            replacement = tamper(compare, roster);
+                && (this == COMPARE_KEEPS_STALE_SHARD || this == RESTORED_DATABASE_WINS)) {
+            replacement = tamper(compare, shard);
         }
-        return (EntryProcessor<Integer, WorkerRoster, R>) replacement;
+        return (EntryProcessor<Integer, Shard, R>) replacement;
     }
 
-    private DurableCommand.Request tamper(
-            DurableCommand.Request request, WorkerRoster roster, MessageBugs messageBugs) {
+    private DurableCommand.Request tamper(DurableCommand.Request request, Shard shard, MessageBugs messageBugs) {
         return new DurableCommand.Request(
                 request.kind(),
                 this == UPDATE_IGNORES_REVISION && request.command() instanceof UpdateCommand.UpdateWorker update
-                        ? withPresentRevision(update, roster)
-                        : messageBugs.tamper(request.command(), roster),
+                        ? withPresentRevision(update, shard)
+                        : messageBugs.tamper(request.command(), shard),
                 this == CALL_SKIPS_STORE
                         ? Scenario.Mode.MEMORY.properties.store().acknowledge()
                         : request.acknowledge(),
-                this == CALL_IGNORES_LOAD ? roster.saveLog().loadId() : request.load(),
+                this == CALL_IGNORES_LOAD ? shard.saveLog().loadId() : request.load(),
                 this == CALL_IGNORES_DEADLINE ? Long.MAX_VALUE : request.deadline(),
                 request.since(),
                 request.caller(),
                 request.ticket());
     }
 
-    private static UpdateCommand.UpdateWorker withPresentRevision(
-            UpdateCommand.UpdateWorker update, WorkerRoster roster) {
-        WorkerSnapshot worker = roster.find(update.name());
+    private static UpdateCommand.UpdateWorker withPresentRevision(UpdateCommand.UpdateWorker update, Shard shard) {
+        WorkerSnapshot worker = shard.find(update.name());
         return new UpdateCommand.UpdateWorker(
                 update.command(),
                 update.name(),
@@ -213,9 +211,9 @@ enum PlantedBug {
                 update.now());
     }
 
-    private SaveCommand<SaveCommand.Compared> tamper(SaveCommand.Compare compare, WorkerRoster roster) {
-        SaveLog.Comparison truth = compare.run(SimulatedReplica.copy(roster)).result();
-        if (this == COMPARE_KEEPS_STALE_ROSTER && truth == SaveLog.Comparison.DIVERGED && roster.isLoaded()) {
+    private SaveCommand<SaveCommand.Compared> tamper(SaveCommand.Compare compare, Shard shard) {
+        SaveLog.Comparison truth = compare.run(SimulatedReplica.copy(shard)).result();
+        if (this == COMPARE_KEEPS_STALE_SHARD && truth == SaveLog.Comparison.DIVERGED && shard.isLoaded()) {
             return new SaveCommand.Compare(compare.known(), compare.known(), compare.epoch());
         }
         return this == RESTORED_DATABASE_WINS && truth == SaveLog.Comparison.WENT_BACK
@@ -223,15 +221,15 @@ enum PlantedBug {
                 : compare;
     }
 
-    /** Replaces an exchange before it is sent. */
-    Exchange tamper(Exchange exchange, SimulatedReplica replica, MessageBugs messageBugs) {
-        WorkerRoster roster = replica.roster();
-        if (roster == null || this == NONE) {
-            return exchange;
+    /** Replaces a poll before it is sent. */
+    Poll tamper(Poll poll, SimulatedReplica replica, MessageBugs messageBugs) {
+        Shard shard = replica.shard();
+        if (shard == null || this == NONE) {
+            return poll;
         }
         List<TurnResult> results = new ArrayList<>();
-        exchange.results().forEach(result -> {
-            WorkerSnapshot worker = roster.find(result.name());
+        poll.results().forEach(result -> {
+            WorkerSnapshot worker = shard.find(result.name());
             WorkerEntry.Attempt present = worker == null ? null : worker.entry().attempt();
             if (present != null && present.message() != null) {
                 results.add(messageBugs.tamper(result));
@@ -253,17 +251,17 @@ enum PlantedBug {
                                     0,
                                     null));
         });
-        return new Exchange(
-                exchange.here(),
-                exchange.process(),
-                exchange.instance(),
-                exchange.request(),
-                exchange.firstToken(),
+        return new Poll(
+                poll.here(),
+                poll.process(),
+                poll.instance(),
+                poll.request(),
+                poll.firstToken(),
                 TurnResults.of(results),
-                this == ATTEMPT_IS_FORGOTTEN ? new long[0] : exchange.running(),
-                exchange.epoch(),
-                exchange.isStopping(),
-                this == IDS_EXPIRE_BY_WALL_CLOCK ? exchange.here().now().toEpochMilli() : exchange.clusterTime());
+                this == ATTEMPT_IS_FORGOTTEN ? new long[0] : poll.running(),
+                poll.epoch(),
+                poll.isStopping(),
+                this == IDS_EXPIRE_BY_WALL_CLOCK ? poll.here().now().toEpochMilli() : poll.clusterTime());
     }
 
     InstanceTable instanceTable(SimulatedRows.Connection connection, SimulatedInstance instance) {
@@ -293,7 +291,7 @@ enum PlantedBug {
     }
 
     void rejoined(SimulatedMember former) {
-        if (this == JOIN_KEEPS_ROSTERS) {
+        if (this == JOIN_KEEPS_SHARDS) {
             for (int key : former.own()) {
                 former.instance
                         .member
@@ -301,7 +299,7 @@ enum PlantedBug {
                         .replicas()
                         .get(key)
                         .forEach(holder -> holder.replicas[key].entry.setValue(
-                                former.replicas[key].copy().roster()));
+                                former.replicas[key].copy().shard()));
             }
         }
     }

@@ -1,6 +1,6 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
@@ -121,7 +121,7 @@ final class ProgressChecker {
         });
     }
 
-    /** Why an instance cannot use all rosters; null if it can. */
+    /** Why an instance cannot use all shards; null if it can. */
     private @Nullable Object obstacle(SimulatedInstance instance) {
         SimulatedView view = instance.member.view;
         if (!view.members().stream()
@@ -133,9 +133,9 @@ final class ProgressChecker {
         }
         for (int key : world.keys) {
             SimulatedMember owner = view.owner(key);
-            WorkerRoster roster = owner == null ? null : owner.replicas[key].roster();
-            if (roster == null || !roster.isComparedIn(instance.permit().since())) {
-                return instance + " lacks roster " + key;
+            Shard shard = owner == null ? null : owner.replicas[key].shard();
+            if (shard == null || !shard.isComparedIn(instance.permit().since())) {
+                return instance + " lacks shard " + key;
             }
         }
         return null;

@@ -3,18 +3,18 @@ package dev.dispatch.simulation;
 import static dev.dispatch.simulation.SimulatedWorkers.describe;
 
 import dev.dispatch.engine.model.SaveLog;
-import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.value.Exchange;
+import dev.dispatch.engine.model.Shard;
+import dev.dispatch.engine.model.value.Poll;
 import dev.dispatch.engine.model.value.WorkerLookupResult;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that backups equal their owners, and how the rosters of an application without a store are merged. */
+/** Checks that backups equal their owners, and how the shards of an application without a store are merged. */
 record ReplicaChecker(WorkerSimulation world) {
 
-    /** A backup that has had all operations has the workers and the marks of its owner. */
+    /** A backup that has had all operations has the workers and the versions of its owner. */
     void checkBackups() {
         for (SimulatedInstance instance : world.instances) {
             SimulatedMember owner = instance.member;
@@ -24,8 +24,8 @@ record ReplicaChecker(WorkerSimulation world) {
                         && backup.view.equals(owner.view)
                         && !backup.replicas[key].hasGap
                         && backup.replicas[key].version == owner.replicas[key].version) {
-                    List<?> original = content(owner.replicas[key].roster());
-                    List<?> copy = content(backup.replicas[key].roster());
+                    List<?> original = content(owner.replicas[key].shard());
+                    List<?> copy = content(backup.replicas[key].shard());
                     world.require(
                             Invariant.BACKUP_EQUALS_OWNER, copy.equals(original), () -> original + " and " + copy);
                 }
@@ -33,22 +33,21 @@ record ReplicaChecker(WorkerSimulation world) {
         }
     }
 
-    private static List<?> content(@Nullable WorkerRoster roster) {
-        if (roster == null) {
+    private static List<?> content(@Nullable Shard shard) {
+        if (shard == null) {
             return List.of();
         }
-        SaveLog.Snapshot log = roster.snapshot().saves();
+        SaveLog.Snapshot log = shard.snapshot().saves();
         return log == null
-                ? sorted(roster.living())
-                : List.of(sorted(roster.living()), log.mark(), log.checkpoints(), roster.summary());
+                ? sorted(shard.living())
+                : List.of(sorted(shard.living()), log.version(), log.checkpoints(), shard.summary());
     }
 
-    void merged(WorkerRoster present, WorkerRoster other, List<WorkerSnapshot> merged) {
+    void merged(Shard present, Shard other, List<WorkerSnapshot> merged) {
         List<String> expected = describeAll(merged);
         world.log("the merge gives %s", expected);
-        WorkerRoster reversed = WorkerRoster.merge(other, present);
-        for (WorkerRoster again :
-                List.of(reversed, WorkerRoster.merge(reversed, other), WorkerRoster.merge(present, reversed))) {
+        Shard reversed = Shard.merge(other, present);
+        for (Shard again : List.of(reversed, Shard.merge(reversed, other), Shard.merge(present, reversed))) {
             world.require(
                     Invariant.MERGE_ORDER_IS_IRRELEVANT,
                     describeAll(again.living()).equals(expected),
@@ -62,7 +61,7 @@ record ReplicaChecker(WorkerSimulation world) {
      * A worker stays as it is, unless the other side has ended it, has a later namesake, or has a version that is not
      * lower.
      */
-    private void checkWinner(WorkerSnapshot worker, WorkerRoster otherSide, @Nullable WorkerSnapshot kept) {
+    private void checkWinner(WorkerSnapshot worker, Shard otherSide, @Nullable WorkerSnapshot kept) {
         WorkerLookupResult found = otherSide.lookUp(worker.name());
         WorkerSnapshot rival = found.worker();
         boolean isKept = kept != null
@@ -83,14 +82,14 @@ record ReplicaChecker(WorkerSimulation world) {
      * The larger side wins a merge, because the turns of a smaller one only count their versions up, while all others
      * take the time.
      */
-    void checkVersion(Exchange exchange, List<WorkerSnapshot> before, WorkerRoster after) {
+    void checkVersion(Poll poll, List<WorkerSnapshot> before, Shard after) {
         for (WorkerSnapshot old : before) {
             WorkerSnapshot worker = after.find(old.name());
-            if (exchange.request() != null && worker != null && worker.turns() > old.turns()) {
+            if (poll.request() != null && worker != null && worker.turns() > old.turns()) {
                 long next = old.entry().version() + 1;
-                long expected = exchange.request().isInMinority()
+                long expected = poll.request().isInMinority()
                         ? next
-                        : Math.max(next, exchange.here().now().toEpochMilli());
+                        : Math.max(next, poll.here().now().toEpochMilli());
                 world.require(
                         Invariant.MERGE_KEEPS_THE_RIGHT_STATE,
                         worker.entry().version() == expected,

@@ -3,8 +3,8 @@ package dev.dispatch.simulation;
 import static dev.dispatch.simulation.SimulatedWorkers.describe;
 
 import dev.dispatch.engine.model.SaveLog;
-import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.Shard;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.store.tables.FencedTable;
 import dev.dispatch.engine.store.tables.SimulatedRows;
@@ -51,18 +51,18 @@ final class SaveChecker {
     }
 
     /**
-     * An owner that has compared its roster takes turns and answers reads from it. So a save from an earlier epoch must
-     * not give the store changes that this roster lacks.
+     * An owner that has compared its shard takes turns and answers reads from it. So a save from an earlier epoch must
+     * not give the store changes that this shard lacks.
      */
-    void markMoved(int key, Mark mark, long epoch) {
+    void markMoved(int key, ShardVersion version, long epoch) {
         world.owned(key).forEach(replica -> {
-            WorkerRoster roster = replica.roster();
-            if (roster != null && roster.isComparedIn(epoch + 1) && world.guarantees.keepsCommits()) {
+            Shard shard = replica.shard();
+            if (shard != null && shard.isComparedIn(epoch + 1) && world.guarantees.keepsCommits()) {
                 world.require(
-                        Invariant.COMPARED_ROSTER_STAYS_CURRENT,
-                        SimulatedReplica.copy(roster).compare(roster.saveLog().storedMark(), mark, epoch)
+                        Invariant.COMPARED_SHARD_STAYS_CURRENT,
+                        SimulatedReplica.copy(shard).compare(shard.saveLog().storedVersion(), version, epoch)
                                 == SaveLog.Comparison.PASSED,
-                        () -> "roster %d lacks %s of epoch %d".formatted(key, mark, epoch));
+                        () -> "shard %d lacks %s of epoch %d".formatted(key, version, epoch));
             }
         });
     }

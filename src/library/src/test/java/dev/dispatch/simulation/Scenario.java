@@ -28,7 +28,7 @@ record Scenario(
         List<Role> roles,
         List<Target> targets,
         int instances,
-        int rosters,
+        int shards,
         int networkMillis,
         int databaseMillis,
         int skewMillis,
@@ -73,7 +73,7 @@ record Scenario(
     }
 
     /** The scenario of a {@link FaultScript}. */
-    static Scenario withOneRoster(Mode mode, List<Fault> faults, int instances, boolean awaitStore) {
+    static Scenario withOneShard(Mode mode, List<Fault> faults, int instances, boolean awaitStore) {
         List<Role> roles = List.of(Role.FREQUENT, Role.RARE, Role.ONCE, Role.SLOW, Role.CRON, Role.FAILING);
         return new Scenario(
                 mode,

@@ -5,20 +5,20 @@ import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.cluster.ReplicatingClient;
-import dev.dispatch.engine.cluster.Rosters;
+import dev.dispatch.engine.cluster.Shards;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
-import dev.dispatch.engine.cluster.protocol.ExchangeOperation;
-import dev.dispatch.engine.cluster.protocol.ExchangeTurns;
 import dev.dispatch.engine.cluster.protocol.OwnerClocks;
-import dev.dispatch.engine.cluster.protocol.RosterQuery;
+import dev.dispatch.engine.cluster.protocol.PollOperation;
+import dev.dispatch.engine.cluster.protocol.PollTurns;
+import dev.dispatch.engine.cluster.protocol.ShardQuery;
 import dev.dispatch.engine.instances.Gate;
 import dev.dispatch.engine.instances.Instance;
 import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.instances.LocalInstance;
 import dev.dispatch.engine.instances.PermitSource;
-import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.value.Exchange;
+import dev.dispatch.engine.model.Shard;
+import dev.dispatch.engine.model.value.Poll;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -59,7 +59,7 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
     ReplicatingClient client(Acknowledgments acknowledgments) {
         return new ReplicatingClient(
                 instance.kind.name(),
-                rosters(),
+                shards(),
                 instances(),
                 world.scenario.mode().properties,
                 world.scenario.hasStore() ? acknowledgments : null,
@@ -104,7 +104,7 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
         return gate;
     }
 
-    private Rosters rosters() {
+    private Shards shards() {
         Map<String, Function<Object[], ?>> methods = new HashMap<>();
         methods.put("all", none -> world.keys);
         methods.put("own", none -> instance.member.own());
@@ -120,25 +120,24 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
                 "owner",
                 call -> Optional.ofNullable(instance.member.view.owner((int) call[0]))
                         .map(owner -> owner.instance.hazelcast.getCluster().getLocalMember()));
-        methods.put("sweep", call -> submit((Set<Integer>) call[0], new RosterQuery.Sweep(instance.member.id)));
-        methods.put("exchange", call -> exchange((int) call[0], (Exchange) call[1], (Exchange.Watcher) call[2]));
+        methods.put("sweep", call -> submit((Set<Integer>) call[0], new ShardQuery.Sweep(instance.member.id)));
+        methods.put("poll", call -> poll((int) call[0], (Poll) call[1], (Poll.Watcher) call[2]));
         methods.put(
                 "submit",
                 call -> call[0] instanceof Integer key
-                        ? instance.submit(key, (EntryProcessor<Integer, WorkerRoster, ?>) call[1])
-                        : submit((Set<Integer>) call[0], (EntryProcessor<Integer, WorkerRoster, ?>) call[1]));
+                        ? instance.submit(key, (EntryProcessor<Integer, Shard, ?>) call[1])
+                        : submit((Set<Integer>) call[0], (EntryProcessor<Integer, Shard, ?>) call[1]));
         methods.put("ownerName", call -> "");
-        return Stubs.of(Rosters.class, methods);
+        return Stubs.of(Shards.class, methods);
     }
 
-    private CompletableFuture<Exchange.Answer> exchange(int key, Exchange exchange, Exchange.Watcher watcher) {
-        Exchange sent = world.bug.tamper(exchange, instance.member.replicas[key], world.messageBugs);
-        var command = new ExchangeOperation(new ExchangeTurns(sent, !world.scenario.hasStore()), watcher);
+    private CompletableFuture<Poll.Answer> poll(int key, Poll poll, Poll.Watcher watcher) {
+        Poll sent = world.bug.tamper(poll, instance.member.replicas[key], world.messageBugs);
+        var command = new PollOperation(new PollTurns(sent, !world.scenario.hasStore()), watcher);
         return instance.submit(key, command).thenApply(command::answer).thenApply(world.messageBugs::tamper);
     }
 
-    private CompletableFuture<Map<Integer, Object>> submit(
-            Set<Integer> keys, EntryProcessor<Integer, WorkerRoster, ?> query) {
+    private CompletableFuture<Map<Integer, Object>> submit(Set<Integer> keys, EntryProcessor<Integer, Shard, ?> query) {
         CompletableFuture<Map<Integer, Object>> all = new SimulatedAnswer<>(instance);
         all.complete(new TreeMap<>());
         for (int key : new TreeSet<>(keys)) {

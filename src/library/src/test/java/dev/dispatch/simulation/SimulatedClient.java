@@ -21,7 +21,7 @@ final class SimulatedClient {
         PAUSE,
         RESUME,
         TERMINATE,
-        /** Of the schedules in the roster of the worker. */
+        /** Of the schedules in the shard of the worker. */
         REVIEW
     }
 
@@ -85,7 +85,7 @@ final class SimulatedClient {
             case REVIEW -> {
                 TurnInternals.reviewSchedules(
                         instance.kind,
-                        new SimulatedRosterClient(world, instance),
+                        new SimulatedShardClient(world, instance),
                         instance.clock,
                         world.key(name),
                         instance.process);

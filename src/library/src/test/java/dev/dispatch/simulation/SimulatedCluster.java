@@ -129,7 +129,7 @@ final class SimulatedCluster {
     }
 
     /**
-     * Gives a roster an owner at once. Soon after, gives it a backup, moves it off leaving members, or copies it to a
+     * Gives a shard an owner at once. Soon after, gives it a backup, moves it off leaving members, or copies it to a
      * backup that lags.
      */
     private void repair(SimulatedMember master, int key) {
@@ -159,7 +159,7 @@ final class SimulatedCluster {
         }
     }
 
-    /** Migrates a roster to any members. */
+    /** Migrates a shard to any members. */
     void move(SimulatedMember master, int key) {
         migrate(master, key, heirs(master));
     }

@@ -1,7 +1,7 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.Shard;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.MailSnapshot;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
@@ -126,9 +126,9 @@ final class SimulatedCustomers {
                 name,
                 SimulatedWorkers.CODEC.write(state),
                 instance.kind.timing(state).afterEnlistment(now, 0));
-        RosterId roster = new RosterId(SimulatedWorkers.KIND, world.key(name));
+        ShardId shard = new ShardId(SimulatedWorkers.KIND, world.key(name));
         OutboxRow row = new OutboxRow(
-                world.database.rows.nextOutboxId(), roster, OutboxRow.Operation.PUT, now, name, worker, null);
+                world.database.rows.nextOutboxId(), shard, OutboxRow.Operation.PUT, now, name, worker, null);
         world.log("PUT of %s with #%d commits", name, state.stamp());
         world.database.rows.outbox.put(row.id(), row);
         world.transactions.wakeRelays(List.of(row));
@@ -210,17 +210,17 @@ final class SimulatedCustomers {
     }
 
     private void check(String name, SimulatedReplica replica) {
-        WorkerRoster roster = replica.roster();
-        if (roster != null) {
-            MailSnapshot mail = roster.snapshot().mail();
+        Shard shard = replica.shard();
+        if (shard != null) {
+            MailSnapshot mail = shard.snapshot().mail();
             require(
                     name,
-                    "a roster",
+                    "a shard",
                     Stream.of(
                             Stream.of(
-                                            Stream.ofNullable(roster.find(name)),
-                                            Stream.ofNullable(roster.lastEnd(name)),
-                                            roster.recentlyEnded().stream())
+                                            Stream.ofNullable(shard.find(name)),
+                                            Stream.ofNullable(shard.lastEnd(name)),
+                                            shard.recentlyEnded().stream())
                                     .flatMap(Function.identity())
                                     .filter(worker -> worker.name().equals(name) && isErased(worker)),
                             Stream.of(mail.messages(), mail.keys(), mail.followUps())

@@ -62,7 +62,7 @@ final class SimulatedDatabase {
                 .clear();
         rows = backups.getLast().copy();
         wentBack = true;
-        world.log("the database goes back to %s, %s", rows.list, rows.marks);
+        world.log("the database goes back to %s, %s", rows.list, rows.versions);
     }
 
     SimulatedRows.Connection connect(SimulatedInstance instance) {

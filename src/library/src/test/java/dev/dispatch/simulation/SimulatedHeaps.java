@@ -2,9 +2,9 @@ package dev.dispatch.simulation;
 
 import dev.dispatch.engine.cluster.heap.HeapBudget;
 import dev.dispatch.engine.cluster.heap.HeapUsage;
-import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.value.RosterBytes;
+import dev.dispatch.engine.model.Shard;
+import dev.dispatch.engine.model.roster.ShardId;
+import dev.dispatch.engine.model.value.ShardBytes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,12 +32,12 @@ final class SimulatedHeaps {
     }
 
     private HeapUsage measure(SimulatedView view) {
-        Map<RosterId, RosterBytes> rosters = new HashMap<>();
+        Map<ShardId, ShardBytes> shards = new HashMap<>();
         for (int key : world.keys) {
             SimulatedMember owner = view.owner(key);
-            WorkerRoster roster = owner == null ? null : owner.replicas[key].roster();
-            if (roster != null) {
-                rosters.put(new RosterId(SimulatedWorkers.KIND, key), roster.bytes());
+            Shard shard = owner == null ? null : owner.replicas[key].shard();
+            if (shard != null) {
+                shards.put(new ShardId(SimulatedWorkers.KIND, key), shard.bytes());
             }
         }
         List<HeapUsage.Heap> heaps = view.dataMembers().stream()
@@ -49,7 +49,7 @@ final class SimulatedHeaps {
                                 .collect(Collectors.toSet()),
                         0))
                 .toList();
-        return new HeapUsage(rosters, heaps, 2);
+        return new HeapUsage(shards, heaps, 2);
     }
 
     /** Blocks for so long, and checks meanwhile that the states of each instance fit into its heap. */

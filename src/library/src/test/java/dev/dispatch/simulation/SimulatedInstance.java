@@ -13,7 +13,7 @@ import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.instances.checks.FreezeDetector;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.turn.TurnInternals;
 import dev.dispatch.engine.turn.TurnLoop;
 import dev.dispatch.engine.turn.TurnStore;
@@ -127,7 +127,7 @@ final class SimulatedInstance {
                 clock,
                 thread -> spawn(world.random.nextInt(3), thread),
                 world::handle,
-                (name, roster, events) -> kindClient.onEvents(roster, events));
+                (name, shard, events) -> kindClient.onEvents(shard, events));
         stepping = new SimulatedThread(
                 time, this::after, () -> Math.max(TurnInternals.step(loop), permit().isGranted() ? 0 : POLL_MILLIS));
     }
@@ -147,14 +147,14 @@ final class SimulatedInstance {
 
     private FollowUpForwarder forwarder() {
         return new FollowUpForwarder(
-                new FollowUpDelivery(name -> new SimulatedRosterClient(world, this), clock),
+                new FollowUpDelivery(name -> new SimulatedShardClient(world, this), clock),
                 (round, delay) -> spawn(delay.toMillis(), round),
                 world::handle);
     }
 
     /** The real implementation, for one thread. */
     Workers<State> workers() {
-        return new KindWorkers<>(new SimulatedRosterClient(world, this), clock);
+        return new KindWorkers<>(new SimulatedShardClient(world, this), clock);
     }
 
     SimulatedStore store() {
@@ -207,8 +207,7 @@ final class SimulatedInstance {
         });
     }
 
-    <R extends @Nullable Object> CompletableFuture<R> submit(
-            int key, EntryProcessor<Integer, WorkerRoster, R> command) {
+    <R extends @Nullable Object> CompletableFuture<R> submit(int key, EntryProcessor<Integer, Shard, R> command) {
         return new SimulatedInvocation<>(world, member, key, command).answer;
     }
 
@@ -266,7 +265,7 @@ final class SimulatedInstance {
     void leave() {
         world.log("%s drains", this);
         isLeaving = true;
-        member.isDraining = world.random.nextBoolean(); // rosters move before or after the last save
+        member.isDraining = world.random.nextBoolean(); // shards move before or after the last save
         loop.phases().beginStop();
         if (member.isDraining) {
             var _ = await(DRAIN_MILLIS, () -> member.own().isEmpty());

@@ -6,15 +6,15 @@ import com.hazelcast.core.ReadOnly;
 import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.dispatch.engine.cluster.protocol.DurableCommand;
-import dev.dispatch.engine.cluster.protocol.ExchangeOperation;
 import dev.dispatch.engine.cluster.protocol.MemoryCommand;
-import dev.dispatch.engine.cluster.protocol.RosterOperation;
+import dev.dispatch.engine.cluster.protocol.PollOperation;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.cluster.protocol.SendCommand;
+import dev.dispatch.engine.cluster.protocol.ShardOperation;
 import dev.dispatch.engine.member.transport.BackupPolicy;
 import dev.dispatch.engine.member.transport.Deferrable;
-import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.Shard;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.store.outbox.ApplyOutbox;
 import java.util.List;
@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operation on a roster, as Hazelcast runs it: at the owner, then at the backup. An operation that fails may have
+ * An operation on a shard, as Hazelcast runs it: at the owner, then at the backup. An operation that fails may have
  * run, or may still run.
  */
 final class SimulatedInvocation<R extends @Nullable Object> {
@@ -36,17 +36,14 @@ final class SimulatedInvocation<R extends @Nullable Object> {
     private final WorkerSimulation world;
     private final SimulatedMember caller;
     private final int key;
-    private final EntryProcessor<Integer, WorkerRoster, R> processor;
+    private final EntryProcessor<Integer, Shard, R> processor;
 
     private @Nullable SimulatedMember target;
     private int retryMillis = 2;
     private int missingResponses = 1;
 
     SimulatedInvocation(
-            WorkerSimulation world,
-            SimulatedMember caller,
-            int key,
-            EntryProcessor<Integer, WorkerRoster, R> processor) {
+            WorkerSimulation world, SimulatedMember caller, int key, EntryProcessor<Integer, Shard, R> processor) {
         this.world = world;
         this.caller = caller;
         this.key = key;
@@ -88,7 +85,7 @@ final class SimulatedInvocation<R extends @Nullable Object> {
             return;
         }
         SimulatedReplica replica = owner.replicas[key];
-        EntryProcessor<Integer, WorkerRoster, R> received =
+        EntryProcessor<Integer, Shard, R> received =
                 world.bug.tamper(received(processor, owner), owner, replica, world.messageBugs);
         if (received instanceof Deferrable deferrable && deferrable.canWait()) {
             deferrable.requestSuccessor(key); // the deferral itself keeps the order, so it is like a slow network
@@ -97,7 +94,7 @@ final class SimulatedInvocation<R extends @Nullable Object> {
             respond(owner, received.process(replica.entry));
             return;
         }
-        WorkerRoster present = replica.roster();
+        Shard present = replica.shard();
         List<WorkerSnapshot> before = replica.workers();
         WaitChecker waits = new WaitChecker(world, present, before);
         R result = world.journals.process(received, replica);
@@ -106,19 +103,19 @@ final class SimulatedInvocation<R extends @Nullable Object> {
                 "%s runs %s: %s",
                 owner,
                 this,
-                result instanceof long[] || result instanceof ApplyOutbox.Results || result instanceof RosterCheckpoint
+                result instanceof long[] || result instanceof ApplyOutbox.Results || result instanceof ShardCheckpoint
                         ? ""
                         : result);
-        if (received instanceof RosterOperation.MergeRoster merge) {
+        if (received instanceof ShardOperation.MergeShard merge) {
             world.replicas.merged(Objects.requireNonNullElse(present, merge.other()), merge.other(), replica.workers());
         } else {
             world.turns.changed(owner, before, replica.workers());
-            waits.check(replica.roster());
+            waits.check(replica.shard());
         }
-        if (received instanceof ExchangeOperation handOut && present != null && !world.scenario.hasStore()) {
-            world.replicas.checkVersion(handOut.command().exchange(), before, present);
+        if (received instanceof PollOperation handOut && present != null && !world.scenario.hasStore()) {
+            world.replicas.checkVersion(handOut.command().poll(), before, present);
         }
-        EntryProcessor<Integer, WorkerRoster, R> replay =
+        EntryProcessor<Integer, Shard, R> replay =
                 world.messageBugs.tamperBackup(received.getBackupProcessor(), command());
         SimulatedMember backup = owner.view.backup(key);
         if (replay == null || backup == null) {
@@ -128,23 +125,21 @@ final class SimulatedInvocation<R extends @Nullable Object> {
         }
     }
 
-    /** What serialization does: each member gets its own copy of a roster. */
+    /** What serialization does: each member gets its own copy of a shard. */
     @SuppressWarnings("unchecked") // the copy has the same type
-    private EntryProcessor<Integer, WorkerRoster, R> received(
-            EntryProcessor<Integer, WorkerRoster, R> sent, SimulatedMember member) {
+    private EntryProcessor<Integer, Shard, R> received(EntryProcessor<Integer, Shard, R> sent, SimulatedMember member) {
         if (sent instanceof HazelcastInstanceAware aware) {
             aware.setHazelcastInstance(member.instance.hazelcast);
         }
-        return sent instanceof RosterOperation.LoadRoster load
-                ? (EntryProcessor<Integer, WorkerRoster, R>)
-                        new RosterOperation.LoadRoster(SimulatedReplica.copy(load.loaded()))
+        return sent instanceof ShardOperation.LoadShard load
+                ? (EntryProcessor<Integer, Shard, R>) new ShardOperation.LoadShard(SimulatedReplica.copy(load.loaded()))
                 : sent;
     }
 
     private void replicate(
             SimulatedMember owner,
             SimulatedMember backup,
-            EntryProcessor<Integer, WorkerRoster, R> replay,
+            EntryProcessor<Integer, Shard, R> replay,
             R result,
             boolean isAwaited) {
         long version = ++owner.replicas[key].version;
@@ -218,7 +213,7 @@ final class SimulatedInvocation<R extends @Nullable Object> {
     @Override
     public String toString() {
         Object command = command();
-        return "%s of %s for roster %d"
+        return "%s of %s for shard %d"
                 .formatted(
                         command instanceof SaveCommand.Compare
                                 ? command

@@ -101,7 +101,7 @@ final class SimulatedMember {
         List.copyOf(invocations).forEach(SimulatedInvocation::checkTarget);
     }
 
-    /** The keys of the rosters that it owns. */
+    /** The keys of the shards that it owns. */
     Set<Integer> own() {
         Set<Integer> own = new TreeSet<>();
         for (int key = 0; key < replicas.length; key++) {

@@ -1,8 +1,8 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.cluster.protocol.RosterOperation;
+import dev.dispatch.engine.cluster.protocol.ShardOperation;
 import dev.dispatch.engine.instances.Gate;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +10,7 @@ import java.util.TreeMap;
 
 /**
  * What only an instance without a store does: after a split, the smaller cluster joins the larger one, and merges its
- * rosters into it.
+ * shards into it.
  */
 final class SimulatedMerges implements Gate.MergeProgress {
 
@@ -81,25 +81,24 @@ final class SimulatedMerges implements Gate.MergeProgress {
         instance.reset(master.instance::equals, () -> {
             unfinished--;
             copies.forEach((key, copy) -> {
-                WorkerRoster roster = copy.roster();
-                for (int times = world.random.nextInt(1, 3); roster != null && times > 0; times--) {
+                Shard shard = copy.shard();
+                for (int times = world.random.nextInt(1, 3); shard != null && times > 0; times--) {
                     unfinished++;
-                    send(key, roster);
+                    send(key, shard);
                 }
             });
         });
     }
 
-    private void send(int key, WorkerRoster roster) {
+    private void send(int key, Shard shard) {
         instance.after(world.random.nextInt(1_000), () -> {
-            var _ = instance.submit(key, new RosterOperation.MergeRoster(roster))
-                    .whenComplete((done, failure) -> {
-                        if (failure == null) {
-                            unfinished--;
-                        } else {
-                            send(key, roster);
-                        }
-                    });
+            var _ = instance.submit(key, new ShardOperation.MergeShard(shard)).whenComplete((done, failure) -> {
+                if (failure == null) {
+                    unfinished--;
+                } else {
+                    send(key, shard);
+                }
+            });
         });
     }
 }

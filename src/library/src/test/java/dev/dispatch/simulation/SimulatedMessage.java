@@ -79,7 +79,7 @@ final class SimulatedMessage {
         return new Payload(number, key);
     }
 
-    /** Whether the sender has gone through the outbox or a follow-up, instead of talking to the roster. */
+    /** Whether the sender has gone through the outbox or a follow-up, instead of talking to the shard. */
     boolean isRelayed() {
         return way == Way.ON_COMMIT || way == Way.AFTER_TURN;
     }

@@ -1,16 +1,16 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.AbstractMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The entry of a roster at its owner or backup. */
+/** The entry of a shard at its owner or backup. */
 final class SimulatedReplica {
 
-    final Map.Entry<Integer, @Nullable WorkerRoster> entry;
+    final Map.Entry<Integer, @Nullable Shard> entry;
 
     /** Counts the operations that the owner has sent to its backup. */
     long version;
@@ -30,14 +30,14 @@ final class SimulatedReplica {
         this.entry = new AbstractMap.SimpleEntry<>(key, null);
     }
 
-    static WorkerRoster copy(WorkerRoster roster) {
-        return WorkerRoster.of(roster.snapshot());
+    static Shard copy(Shard shard) {
+        return Shard.of(shard.snapshot());
     }
 
     SimulatedReplica copy() {
         SimulatedReplica copy = new SimulatedReplica(entry.getKey());
-        WorkerRoster roster = roster();
-        copy.entry.setValue(roster == null ? null : copy(roster));
+        Shard shard = shard();
+        copy.entry.setValue(shard == null ? null : copy(shard));
         copy.version = version;
         copy.isComplete = isComplete;
         copy.journal = journal;
@@ -45,12 +45,12 @@ final class SimulatedReplica {
     }
 
     @Nullable
-    WorkerRoster roster() {
+    Shard shard() {
         return entry.getValue();
     }
 
     List<WorkerSnapshot> workers() {
-        WorkerRoster roster = roster();
-        return roster == null ? List.of() : roster.living();
+        Shard shard = shard();
+        return shard == null ? List.of() : shard.living();
     }
 }

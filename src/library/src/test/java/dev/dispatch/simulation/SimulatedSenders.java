@@ -2,7 +2,7 @@ package dev.dispatch.simulation;
 
 import dev.dispatch.engine.instances.Gate;
 import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.simulation.SimulatedMessage.Answer;
 import dev.dispatch.simulation.SimulatedMessage.Behavior;
@@ -212,13 +212,13 @@ final class SimulatedSenders {
     /** A terminate if the message is null. */
     private OutboxRow row(SimulatedInstance instance, String name, @Nullable SimulatedMessage message) {
         long id = world.database.rows.nextOutboxId();
-        RosterId roster = new RosterId(SimulatedWorkers.KIND, world.key(name));
+        ShardId shard = new ShardId(SimulatedWorkers.KIND, world.key(name));
         long now = instance.clock.millis();
         return message == null
-                ? new OutboxRow(id, roster, OutboxRow.Operation.TERMINATE, now, name, null, null)
+                ? new OutboxRow(id, shard, OutboxRow.Operation.TERMINATE, now, name, null, null)
                 : new OutboxRow(
                         id,
-                        roster,
+                        shard,
                         OutboxRow.Operation.SEND,
                         now,
                         name,

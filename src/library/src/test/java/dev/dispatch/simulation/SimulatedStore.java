@@ -9,9 +9,9 @@ import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.mailbox.StoredOutbox;
 import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.CommitLoop;
@@ -75,8 +75,8 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource, Stor
         connection = world.database.connect(instance);
         table = new SimulatedTable(connection) {
             @Override
-            public Outcome commit(long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now) {
-                Map<RosterId, RosterCheckpoint> sent = new TreeMap<>(checkpoints);
+            public Outcome commit(long epoch, Map<ShardId, ShardCheckpoint> checkpoints, long now) {
+                Map<ShardId, ShardCheckpoint> sent = new TreeMap<>(checkpoints);
                 int statementMillis = world.bug == PlantedBug.WHOLE_SAVE_IS_ONE_WAIT ? 4_000 : 1_000;
                 for (int spent = 0;
                         spent < 4_000 && world.faults.isActive(Fault.LONG_SAVES);
@@ -137,7 +137,7 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource, Stor
     void start(ClusterMonitor watch) {
         heartbeat.listenAt(address(instance));
         loop.simulate(committing::wake);
-        loop.serve(Map.of(SimulatedWorkers.KIND, instance.client.rosters()));
+        loop.serve(Map.of(SimulatedWorkers.KIND, instance.client.shards()));
         watch.subscribe(loop::requestReview);
         gate.subscribe(() -> world.log("%s has %s", instance, gate.permit()));
         beatNow();
@@ -161,11 +161,11 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource, Stor
     }
 
     private FencedTable.Outcome save(
-            SimulatedRows rows, long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now) {
+            SimulatedRows rows, long epoch, Map<ShardId, ShardCheckpoint> checkpoints, long now) {
         Map<String, FencedTable.Row> before = new HashMap<>(rows.workers);
         FencedTable.Outcome outcome = world.bug.commit(rows, epoch, checkpoints, now);
         checkpoints.forEach((id, each) -> world.log(
-                "%s saves roster %d from %s to %s in epoch %d: %s",
+                "%s saves shard %d from %s to %s in epoch %d: %s",
                 instance, id.key(), each.from(), each.to(), epoch, outcome));
         world.saves.committed(before, rows);
         if (outcome instanceof FencedTable.Committed) {
@@ -297,8 +297,8 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource, Stor
     }
 
     @Override
-    public void requestSave(String kind, int roster) {
-        loop.requestSave(kind, roster);
+    public void requestSave(String kind, int shard) {
+        loop.requestSave(kind, shard);
     }
 
     void deleteKeys(String name) {
@@ -315,7 +315,7 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource, Stor
     }
 
     @Override
-    public long savedNumber(String kind, int roster) {
-        return loop.savedNumber(kind, roster);
+    public long savedNumber(String kind, int shard) {
+        return loop.savedNumber(kind, shard);
     }
 }

@@ -2,7 +2,7 @@ package dev.dispatch.simulation;
 
 import static dev.dispatch.simulation.SimulatedWorkers.describe;
 
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.schedule.Once;
 import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.NewWorker;
@@ -91,7 +91,7 @@ final class SimulatedTransactions {
                     row.name(),
                     state,
                     Deadline.chosen(Deadline.NEVER, small.next().schedule()));
-            commit(new OutboxRow(row.id(), row.roster(), row.operation(), row.createdAt(), row.name(), large, null));
+            commit(new OutboxRow(row.id(), row.shard(), row.operation(), row.createdAt(), row.name(), large, null));
         }
     }
 
@@ -111,7 +111,7 @@ final class SimulatedTransactions {
         byte[] state = SimulatedWorkers.CODEC.write(new State(Role.ONCE, (int) id));
         return new OutboxRow(
                 id,
-                new RosterId(SimulatedWorkers.KIND, world.key(name)),
+                new ShardId(SimulatedWorkers.KIND, world.key(name)),
                 operation,
                 time.now(),
                 name,

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param members the oldest first, which is the master
  * @param dataMembers those that are not lite members
- * @param replicas by key: the owner of the roster, then its backup. Both can be missing
+ * @param replicas by key: the owner of the shard, then its backup. Both can be missing
  */
 record SimulatedView(
         int version,
@@ -21,8 +21,8 @@ record SimulatedView(
         List<SimulatedMember> dataMembers,
         List<List<SimulatedMember>> replicas) {
 
-    static SimulatedView alone(SimulatedMember member, int rosters) {
-        return new SimulatedView(0, List.of(member), List.of(), Collections.nCopies(rosters, List.of()));
+    static SimulatedView alone(SimulatedMember member, int shards) {
+        return new SimulatedView(0, List.of(member), List.of(), Collections.nCopies(shards, List.of()));
     }
 
     SimulatedMember master() {
@@ -74,6 +74,6 @@ record SimulatedView(
 
     @Override
     public String toString() {
-        return "%s, data %s, rosters %s".formatted(members, dataMembers, replicas);
+        return "%s, data %s, shards %s".formatted(members, dataMembers, replicas);
     }
 }

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Checks each attempt of a turn, and each change of a worker at the owner of its roster. */
+/** Checks each attempt of a turn, and each change of a worker at the owner of its shard. */
 final class TurnChecker {
     private static final long TOLERATED_STEP_MILLIS = 10_000;
 

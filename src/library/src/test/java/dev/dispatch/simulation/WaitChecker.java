@@ -2,7 +2,7 @@ package dev.dispatch.simulation;
 
 import static dev.dispatch.simulation.SimulatedWorkers.describe;
 
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.value.ScheduleType;
 import dev.dispatch.engine.model.value.WorkerEntry;
@@ -21,24 +21,24 @@ final class WaitChecker {
     private final List<WorkerSnapshot> before;
     private final Set<String> provisional;
 
-    WaitChecker(WorkerSimulation world, @Nullable WorkerRoster roster, List<WorkerSnapshot> before) {
+    WaitChecker(WorkerSimulation world, @Nullable Shard shard, List<WorkerSnapshot> before) {
         this.world = world;
         this.before = before;
         this.provisional = before.stream()
                 .map(WorkerSnapshot::name)
-                .filter(name -> roster != null && roster.mail().isProvisional(name))
+                .filter(name -> shard != null && shard.mail().isProvisional(name))
                 .collect(Collectors.toSet());
     }
 
-    void check(@Nullable WorkerRoster roster) {
-        if (roster == null) {
+    void check(@Nullable Shard shard) {
+        if (shard == null) {
             return;
         }
         for (WorkerSnapshot old : before) {
-            WorkerSnapshot worker = roster.find(old.name());
+            WorkerSnapshot worker = shard.find(old.name());
             if (worker != null && worker.enlistedAt() == old.enlistedAt() && !SimulatedTransactions.has(old.name())) {
                 Supplier<String> both = () -> describe(old) + " became " + describe(worker);
-                Collection<Envelope> mailbox = roster.mailOperations().mailbox(old.name());
+                Collection<Envelope> mailbox = shard.mailOperations().mailbox(old.name());
                 boolean isChanged = SimulatedWorkers.stamp(worker) != SimulatedWorkers.stamp(old);
                 world.require(Invariant.UPDATE_KEEPS_THE_WAIT, !isChanged || keepsWait(old, worker), both);
                 world.require(
@@ -47,7 +47,7 @@ final class WaitChecker {
                         both);
                 world.require(
                         Invariant.DEADLINE_AWAITS_FAILING_MESSAGE,
-                        !beginsTurnAtItsTime(old, worker) || !overtakes(roster, worker, mailbox),
+                        !beginsTurnAtItsTime(old, worker) || !overtakes(shard, worker, mailbox),
                         both);
             }
         }
@@ -78,10 +78,10 @@ final class WaitChecker {
     }
 
     /** Whether a turn passes a punctual message that is failing, although no message has used up its attempts. */
-    private static boolean overtakes(WorkerRoster roster, WorkerSnapshot worker, Collection<Envelope> mailbox) {
+    private static boolean overtakes(Shard shard, WorkerSnapshot worker, Collection<Envelope> mailbox) {
         return mailbox.stream()
                         .anyMatch(each -> each.attempts() > 0 && each.message().sentAt() <= worker.nextTurnAt())
-                && roster.mailOperations()
+                && shard.mailOperations()
                         .deadLetters()
                         .noneMatch(each -> each.name().equals(worker.name()) && each.attempts() > 1);
     }

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.core.NestedExceptionUtils;
 
 /**
- * Runs the real rosters, loops, calls, gates and member lists of an application in virtual time, against models of
+ * Runs the real shards, loops, calls, gates and member lists of an application in virtual time, against models of
  * Hazelcast and the database. A schedule starts a cluster, injects faults under calls, waits for the recovery, and
  * checks what is left. The seed decides everything.
  */
@@ -42,7 +42,7 @@ final class WorkerSimulation {
     private static final long SETTLE_MILLIS = 20_000;
     private static final long DRAIN_MILLIS = 50_000;
     private static final long MAX_MILLIS = 600_000;
-    private static final Pattern MARK = Pattern.compile("Mark\\[number=(\\d+), hash=(-?\\d+)]");
+    private static final Pattern VERSION = Pattern.compile("ShardVersion\\[number=(\\d+), hash=(-?\\d+)]");
     private static final List<Method> METHODS = Stream.concat(
                     Stream.of(Method.values()),
                     Stream.of(Method.ENLIST, Method.RESUME, Method.UPDATE, Method.UPDATE, Method.UPDATE))
@@ -115,7 +115,7 @@ final class WorkerSimulation {
         this.isPipelined = seed % 2 == 0;
         this.erasesAndSnoozes = script == null ? Math.floorMod(seed, 3) != 2 : script == FaultScript.ERASURES;
         this.trace = trace;
-        IntStream.range(0, scenario.rosters()).forEach(keys::add);
+        IntStream.range(0, scenario.shards()).forEach(keys::add);
     }
 
     /** Returns the violation, or any other failure; null if there is none. */
@@ -346,8 +346,8 @@ final class WorkerSimulation {
     WorkerSnapshot find(String name) {
         return owned(key(name))
                 .findFirst()
-                .map(SimulatedReplica::roster)
-                .map(roster -> roster.find(name))
+                .map(SimulatedReplica::shard)
+                .map(shard -> shard.find(name))
                 .orElse(null);
     }
 
@@ -387,8 +387,8 @@ final class WorkerSimulation {
     }
 
     /**
-     * Adds a line to the trace. It shortens ids and times. It numbers the hashes of marks, because they depend on the
-     * random ids of messages.
+     * Adds a line to the trace. It shortens ids and times. It numbers the hashes of versions, because they depend on
+     * the random ids of messages.
      */
     @SuppressWarnings("AnnotateFormatMethod")
     void log(String format, @Nullable Object... arguments) {
@@ -396,8 +396,8 @@ final class WorkerSimulation {
             Object[] values = Stream.of(arguments)
                     .map(each -> each instanceof WorkerSnapshot worker ? describe(worker) : each)
                     .toArray();
-            String line = MARK.matcher(format.formatted(values))
-                    .replaceAll(mark -> "$1/" + hashes.computeIfAbsent(mark.group(2), hash -> hashes.size()))
+            String line = VERSION.matcher(format.formatted(values))
+                    .replaceAll(version -> "$1/" + hashes.computeIfAbsent(version.group(2), hash -> hashes.size()))
                     .replaceAll("\\w{4}(-\\w{4}){3}-\\w{12}", "")
                     .replaceAll("\\b1800000+(?=\\d)", "");
             trace.accept("%,7d  %s".formatted(time.now() - VirtualTime.START, line));

@@ -158,7 +158,7 @@ class OutcomesTests {
     }
 
     @Test
-    void testKeepsMoreEndsThanARoster() {
+    void testKeepsMoreEndsThanAShard() {
         List<String> names =
                 IntStream.range(0, 500).mapToObj(number -> "Mail " + number).toList();
         names.forEach(name -> mails.enlist(name, "valid"));

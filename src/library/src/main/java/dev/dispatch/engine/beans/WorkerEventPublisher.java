@@ -2,8 +2,8 @@ package dev.dispatch.engine.beans;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.value.RosterEvents;
-import dev.dispatch.engine.turn.observation.RosterEventListener;
+import dev.dispatch.engine.model.value.ShardEvents;
+import dev.dispatch.engine.turn.observation.ShardEventListener;
 import dev.dispatch.worker.DeadLetterEvent;
 import dev.dispatch.worker.WorkerGaveUpEvent;
 import dev.dispatch.worker.Workers;
@@ -18,7 +18,7 @@ import org.springframework.context.ApplicationEventPublisher;
  * @param executor runs the listeners
  */
 public record WorkerEventPublisher(ApplicationEventPublisher application, Executor executor)
-        implements RosterEventListener {
+        implements ShardEventListener {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     /** Runs the listeners in the calling thread. */
@@ -27,8 +27,8 @@ public record WorkerEventPublisher(ApplicationEventPublisher application, Execut
     }
 
     @Override
-    public void on(String kind, int roster, RosterEvents events) {
-        for (RosterEvents.GaveUp worker : events.gaveUp()) {
+    public void on(String kind, int shard, ShardEvents events) {
+        for (ShardEvents.GaveUp worker : events.gaveUp()) {
             publish(new WorkerGaveUpEvent(kind, worker.name(), worker.attempts(), worker.failure()));
         }
         for (Envelope letter : events.deadLetters()) {

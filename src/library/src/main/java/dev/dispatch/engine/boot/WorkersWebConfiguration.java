@@ -72,7 +72,7 @@ class WorkersWebConfiguration {
                 new KindLookup(
                         engine::clusterKinds,
                         engine.ownKinds()::containsKey,
-                        kind -> engine.kind(kind).strandedRosters(),
+                        kind -> engine.kind(kind).strandedShards(),
                         kind -> engine.survey().failedCalls(kind)),
                 engine::store,
                 engine::instances,

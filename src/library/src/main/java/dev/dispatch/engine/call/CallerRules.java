@@ -36,12 +36,12 @@ final class CallerRules {
 
     private static final ScopedValue<CallerContext> CONTEXT = ScopedValue.newInstance();
 
-    private final KindConnection<?> rosters;
+    private final KindConnection<?> shards;
     private final Refusals refusals;
 
-    CallerRules(KindConnection<?> rosters) {
-        this.rosters = rosters;
-        this.refusals = new Refusals(rosters.kind().name());
+    CallerRules(KindConnection<?> shards) {
+        this.shards = shards;
+        this.refusals = new Refusals(shards.kind().name());
     }
 
     private static Verdict verdict(Operation operation, CallerContext context) {
@@ -98,7 +98,7 @@ final class CallerRules {
         if (isRefusedInTurns(operation) && CurrentTurn.isPresent()) {
             throw refusals.inTurn(operation);
         }
-        KindConnection.Setup setup = rosters.setup();
+        KindConnection.Setup setup = shards.setup();
         CallerContext found = CurrentTransaction.context();
         // Behind a router, the look for the outbox can take a query. A refusal needs it to name a remedy that works
         boolean needsOutbox = operation == Operation.ON_COMMIT || verdict(operation, found) == Verdict.REFUSE;

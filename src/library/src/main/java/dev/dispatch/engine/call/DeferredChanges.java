@@ -1,7 +1,7 @@
 package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.turn.CurrentTurn;
@@ -63,7 +63,7 @@ abstract class DeferredChanges<S> implements OnCommit<S> {
         Message encoded = workers.encoder.newMessage(name, message, now, null);
         // The instance that applies the row may lack the bean, so the row carries the initial state
         NewWorker initial = workers.encoder.initialWorker(encoded.name(), now);
-        workers.rosters.reserve(encoded.heapBytes());
+        workers.shards.reserve(encoded.heapBytes());
         submit(row(OutboxRow.Operation.SEND, name, initial, encoded), () -> workers.forward(encoded, initial));
     }
 
@@ -77,14 +77,14 @@ abstract class DeferredChanges<S> implements OnCommit<S> {
     private NewWorker encode(String name, S state) {
         return workers.encoder
                 .check(name, state)
-                .enlistedAt(workers.clock.millis(), 0, workers.rosters.kind().trace());
+                .enlistedAt(workers.clock.millis(), 0, workers.shards.kind().trace());
     }
 
     private OutboxRow row(
             OutboxRow.Operation operation, String givenName, @Nullable NewWorker worker, @Nullable Message message) {
         String name = worker != null ? worker.name() : workers.encoder.checkName(givenName);
-        RosterId roster = new RosterId(workers.rosters.kind().name(), workers.rosters.key(name));
-        return new OutboxRow(0, roster, operation, workers.clock.millis(), name, worker, message);
+        ShardId shard = new ShardId(workers.shards.kind().name(), workers.shards.key(name));
+        return new OutboxRow(0, shard, operation, workers.clock.millis(), name, worker, message);
     }
 
     /** The implementation of {@link Workers#afterTurn}. It adds each change to the result of the turn. */

@@ -1,12 +1,12 @@
 package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.call.WorkerEncoder.CheckedWorker;
-import dev.dispatch.engine.cluster.protocol.RosterCommand;
+import dev.dispatch.engine.cluster.protocol.ShardCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
-import dev.dispatch.engine.model.value.RosterBytes;
+import dev.dispatch.engine.model.value.ShardBytes;
 import dev.dispatch.worker.InsufficientMemoryException;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Checks new workers, reserves their memory, and sends them to their rosters. Thread-safe. */
-record Enlistments<S>(WorkerEncoder<S> encoder, KindConnection<S> rosters, InstantSource clock) {
+/** Checks new workers, reserves their memory, and sends them to their shards. Thread-safe. */
+record Enlistments<S>(WorkerEncoder<S> encoder, KindConnection<S> shards, InstantSource clock) {
 
     /** A large batch is sent in chunks of this size, some 20,000 small workers. More would delay turns and calls. */
     private static final int CHUNK_BYTES = 5_000_000;
@@ -45,7 +45,7 @@ record Enlistments<S>(WorkerEncoder<S> encoder, KindConnection<S> rosters, Insta
         try {
             for (Map.Entry<String, S> entry : states.entrySet()) {
                 CheckedWorker worker = encoder.check(entry.getKey(), entry.getValue());
-                long size = RosterBytes.ofWorker(worker.name(), worker.state());
+                long size = ShardBytes.ofWorker(worker.name(), worker.state());
                 bytes += size;
                 if (bytes / CHUNK_BYTES == keptChunks + 1 && KEPT_CHUNKS.tryAcquire()) {
                     keptChunks++;
@@ -67,7 +67,7 @@ record Enlistments<S>(WorkerEncoder<S> encoder, KindConnection<S> rosters, Insta
         long reserved = reserve(all.stream().map(Candidate::name).toList(), bytes);
         // Other callers must not get the memory of the chunks that are not sent yet
         long held = Math.max(0, reserved - CHUNK_BYTES);
-        rosters.hold(held);
+        shards.hold(held);
         long enlisted = 0;
         int from = 0;
         long chunkBytes = 0;
@@ -77,32 +77,32 @@ record Enlistments<S>(WorkerEncoder<S> encoder, KindConnection<S> rosters, Insta
                 if (chunkBytes >= CHUNK_BYTES || to == all.size()) {
                     enlisted += send(all.subList(from, to));
                     long released = Math.min(held, chunkBytes);
-                    rosters.hold(-released);
+                    shards.hold(-released);
                     held -= released;
                     from = to;
                     chunkBytes = 0;
                 }
             }
         } finally {
-            rosters.hold(-held);
+            shards.hold(-held);
         }
         return enlisted;
     }
 
     /**
-     * Sends one command to each roster that gets new workers. Each chunk spreads its first turns from the present time,
+     * Sends one command to each shard that gets new workers. Each chunk spreads its first turns from the present time,
      * or the later chunks would be overdue at once.
      */
     private int send(List<Candidate<S>> chunk) {
         long now = clock.millis();
         String trace = encoder.kind().trace();
-        Map<Integer, RosterCommand<Integer>> commands = new HashMap<>();
+        Map<Integer, ShardCommand<Integer>> commands = new HashMap<>();
         IntStream.range(0, chunk.size())
                 .mapToObj(index -> encoded(chunk.get(index)).enlistedAt(now, (double) index / chunk.size(), trace))
-                .collect(Collectors.groupingBy(worker -> rosters.key(worker.name())))
+                .collect(Collectors.groupingBy(worker -> shards.key(worker.name())))
                 .forEach((key, part) -> commands.put(
                         key, new WorkerCommand.EnlistWorkers(UUID.randomUUID(), NewWorkers.of(part), clock.millis())));
-        return rosters.change(commands);
+        return shards.change(commands);
     }
 
     private CheckedWorker encoded(Candidate<S> worker) {
@@ -120,12 +120,12 @@ record Enlistments<S>(WorkerEncoder<S> encoder, KindConnection<S> rosters, Insta
      */
     private long reserve(List<String> names, long bytes) {
         try {
-            rosters.reserve(bytes);
+            shards.reserve(bytes);
             return bytes;
         } catch (InsufficientMemoryException e) {
-            long newNames = (long) names.size() - rosters.finder().count(Selection.ALL.named(names));
+            long newNames = (long) names.size() - shards.finder().count(Selection.ALL.named(names));
             long newBytes = bytes / names.size() * newNames;
-            rosters.reserve(newBytes);
+            shards.reserve(newBytes);
             return newBytes;
         }
     }

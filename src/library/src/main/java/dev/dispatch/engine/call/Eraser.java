@@ -1,6 +1,6 @@
 package dev.dispatch.engine.call;
 
-import dev.dispatch.engine.cluster.protocol.RosterQuery.FindNames.Which;
+import dev.dispatch.engine.cluster.protocol.ShardQuery.FindNames.Which;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.query.Selection;
@@ -18,10 +18,10 @@ import java.util.stream.Gatherers;
 
 /**
  * Erases workers of one kind. A command and its save do most of the work, as one atomic change for each name. The steps
- * around them do what would take too long for a save, or lies outside the roster. Each step is idempotent, so a retry
+ * around them do what would take too long for a save, or lies outside the shard. Each step is idempotent, so a retry
  * completes a failed call. Thread-safe.
  */
-record Eraser(KindConnection<?> rosters, InstantSource clock) {
+record Eraser(KindConnection<?> shards, InstantSource clock) {
     /** Erases one name, without looking for what is kept under it. */
     void erase(String name) {
         var _ = askingForRetry("'" + name + "'", () -> erase(Selection.of(name), Set.of(name), true, Set.of()));
@@ -37,13 +37,12 @@ record Eraser(KindConnection<?> rosters, InstantSource clock) {
         asked.requireNoBlankText();
         boolean isByName = asked.isByName();
         Selection guarded = asked.until(until);
-        // In this order, because a waiting change moves to its roster, and an end moves from there to the store
-        Set<String> found = new HashSet<>(isByName ? rosters.findWaitingChanges(asked.names()) : Set.of());
-        found.addAll(rosters.finder().names(isByName ? asked : guarded, Which.KEPT));
-        Set<String> ended = rosters.findStoredEnds(guarded);
+        // In this order, because a waiting change moves to its shard, and an end moves from there to the store
+        Set<String> found = new HashSet<>(isByName ? shards.findWaitingChanges(asked.names()) : Set.of());
+        found.addAll(shards.finder().names(isByName ? asked : guarded, Which.KEPT));
+        Set<String> ended = shards.findStoredEnds(guarded);
         found.addAll(ended);
-        Set<String> later =
-                new HashSet<>(isByName && !guarded.equals(asked) ? rosters.findStoredEnds(asked) : Set.of());
+        Set<String> later = new HashSet<>(isByName && !guarded.equals(asked) ? shards.findStoredEnds(asked) : Set.of());
         later.removeAll(ended);
         found.removeAll(later);
         return askingForRetry("The workers", () -> erase(guarded, found, isByName, later));
@@ -56,17 +55,17 @@ record Eraser(KindConnection<?> rosters, InstantSource clock) {
     private long erase(Selection selection, Set<String> found, boolean isByName, Set<String> later) {
         if (!isByName && !found.isEmpty()) {
             // Once the workers are gone, a retry of this selection could not find their keys
-            var _ = rosters.dropLeftovers(NameFilter.of(found), namesakes(selection.named(found)));
+            var _ = shards.dropLeftovers(NameFilter.of(found), namesakes(selection.named(found)));
         }
         Set<String> spared = new HashSet<>(later);
-        // Sorted by roster, because each command reads all dead letters and keys of its roster
-        found.stream().collect(Collectors.groupingBy(rosters::key)).values().stream()
+        // Sorted by shard, because each command reads all dead letters and keys of its shard
+        found.stream().collect(Collectors.groupingBy(shards::key)).values().stream()
                 .flatMap(List::stream)
                 .gather(Gatherers.windowFixed(NameFilter.SHORT_LIST))
                 .forEach(page -> spared.addAll(erasePage(selection.named(page))));
         Set<String> erased = new HashSet<>(found);
         if (isByName || !found.isEmpty()) {
-            erased.addAll(rosters.dropLeftovers(isByName ? selection.names() : NameFilter.of(found), spared));
+            erased.addAll(shards.dropLeftovers(isByName ? selection.names() : NameFilter.of(found), spared));
         }
         erased.removeAll(spared);
         return erased.size();
@@ -78,19 +77,19 @@ record Eraser(KindConnection<?> rosters, InstantSource clock) {
         List<String> names = page.names().list().stream()
                 .filter(Predicate.not(spared::contains))
                 .toList();
-        Map<String, List<UUID>> followUps = rosters.dropWaitingChanges(names);
-        int erased = rosters.change(page, part -> {
+        Map<String, List<UUID>> followUps = shards.dropWaitingChanges(names);
+        int erased = shards.change(page, part -> {
             List<UUID> ids = part.names().list().stream()
                     .flatMap(name -> followUps.getOrDefault(name, List.of()).stream())
                     .toList();
             return new WorkerCommand.EraseWorkers(
-                    UUID.randomUUID(), rosters.kind().name(), part, ids, clock.millis());
+                    UUID.randomUUID(), shards.kind().name(), part, ids, clock.millis());
         });
         return erased == names.size() ? spared : namesakes(page); // a worker has changed meanwhile
     }
 
     private Set<String> namesakes(Selection listed) {
-        return listed.isByName() ? Set.of() : Set.copyOf(rosters.finder().names(listed, Which.NAMESAKES));
+        return listed.isByName() ? Set.of() : Set.copyOf(shards.finder().names(listed, Which.NAMESAKES));
     }
 
     private long askingForRetry(String subject, LongSupplier steps) {
@@ -99,7 +98,7 @@ record Eraser(KindConnection<?> rosters, InstantSource clock) {
         } catch (WorkersUnavailableException e) {
             throw new WorkersUnavailableException(
                     "%s of %s may be only partly erased, so erase again: %s"
-                            .formatted(subject, rosters.kind().name(), e.getMessage()),
+                            .formatted(subject, shards.kind().name(), e.getMessage()),
                     e);
         }
     }

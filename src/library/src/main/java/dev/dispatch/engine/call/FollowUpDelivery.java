@@ -1,6 +1,6 @@
 package dev.dispatch.engine.call;
 
-import dev.dispatch.engine.cluster.RosterClient;
+import dev.dispatch.engine.cluster.ShardClient;
 import dev.dispatch.engine.cluster.protocol.FollowUpCommand;
 import dev.dispatch.engine.cluster.protocol.FollowUpCommand.Batch;
 import dev.dispatch.engine.cluster.protocol.FollowUpCommand.Batches;
@@ -9,7 +9,7 @@ import dev.dispatch.engine.cluster.protocol.UpdateCommand;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.query.NameFilter;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the follow-ups of a roster without a store to their targets, and then removes them from that roster. Each
+ * Applies the follow-ups of a shard without a store to their targets, and then removes them from that shard. Each
  * target gets its follow-ups in order, and deduplicates them by their receipts. So a new owner can repeat a delivery,
  * even while the former owner still runs it. Thread-safe.
  *
@@ -50,9 +50,9 @@ public record FollowUpDelivery(Function<String, @Nullable KindConnection<?>> kin
 
     /** The result of a round. */
     public enum Progress {
-        /** The roster has no follow-ups. */
+        /** The shard has no follow-ups. */
         DONE,
-        /** Some follow-ups were applied, and the roster may have more. */
+        /** Some follow-ups were applied, and the shard may have more. */
         ADVANCED,
         /** All follow-ups must wait, such as for a full mailbox or a running turn. */
         BLOCKED
@@ -63,7 +63,7 @@ public record FollowUpDelivery(Function<String, @Nullable KindConnection<?>> kin
      *
      * @throws WorkersUnavailableException if the source does not answer
      */
-    public Progress deliver(RosterId source) {
+    public Progress deliver(ShardId source) {
         KindConnection<?> client = Objects.requireNonNull(kinds.apply(source.kind()));
         int key = source.key();
         Batches batches = client.query(Set.of(key), new FollowUpCommand.Find()).get(key);
@@ -99,8 +99,8 @@ public record FollowUpDelivery(Function<String, @Nullable KindConnection<?>> kin
         return progress;
     }
 
-    /** The names of a kind for which any roster of these sources has follow-ups. */
-    public static Set<String> targets(Collection<? extends RosterClient> sources, String kind, NameFilter names) {
+    /** The names of a kind for which any shard of these sources has follow-ups. */
+    public static Set<String> targets(Collection<? extends ShardClient> sources, String kind, NameFilter names) {
         return sources.stream()
                 .flatMap(source ->
                         source.query(source.keys(), new FollowUpCommand.FindFor(kind, names)).values().stream())
@@ -108,11 +108,11 @@ public record FollowUpDelivery(Function<String, @Nullable KindConnection<?>> kin
                 .collect(Collectors.toSet());
     }
 
-    /** Removes the follow-ups for some names of a kind from all rosters of these sources, and returns their ids. */
+    /** Removes the follow-ups for some names of a kind from all shards of these sources, and returns their ids. */
     public static Map<String, List<UUID>> withdraw(
-            Collection<? extends RosterClient> sources, String kind, List<String> names) {
+            Collection<? extends ShardClient> sources, String kind, List<String> names) {
         Map<String, List<UUID>> ids = new HashMap<>();
-        for (RosterClient source : sources) {
+        for (ShardClient source : sources) {
             source.query(source.keys(), new FollowUpCommand.FindFor(kind, NameFilter.of(names)))
                     .forEach((key, found) -> {
                         if (!found.ids().isEmpty()) {
@@ -151,7 +151,7 @@ public record FollowUpDelivery(Function<String, @Nullable KindConnection<?>> kin
 
     private void forgetReceipts(List<FollowUp> confirmed) {
         confirmed.stream()
-                .collect(Collectors.groupingBy(each -> each.row().roster()))
+                .collect(Collectors.groupingBy(each -> each.row().shard()))
                 .forEach((target, its) -> Objects.requireNonNull(kinds.apply(target.kind()))
                         .change(Map.of(target.key(), FollowUpCommand.Forget.of(its))));
     }
@@ -159,7 +159,7 @@ public record FollowUpDelivery(Function<String, @Nullable KindConnection<?>> kin
     /** Returns how many follow-ups the target has confirmed. */
     private int apply(Batch batch) {
         OutboxRow first = batch.followUps().get(0).row();
-        KindConnection<?> client = kinds.apply(first.roster().kind());
+        KindConnection<?> client = kinds.apply(first.shard().kind());
         if (client == null) {
             return 0;
         }
@@ -174,7 +174,7 @@ public record FollowUpDelivery(Function<String, @Nullable KindConnection<?>> kin
             log.debug(
                     "Could not apply the changes of afterTurn to {} ({}); retrying",
                     first.name(),
-                    first.roster().kind(),
+                    first.shard().kind(),
                     e);
             return 0;
         }

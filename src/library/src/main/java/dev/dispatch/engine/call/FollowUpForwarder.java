@@ -1,7 +1,7 @@
 package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.call.FollowUpDelivery.Progress;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Runs the rounds of {@link FollowUpDelivery} in the background, one at a time for each roster, until that roster has
- * no follow-ups left. Thread-safe.
+ * Runs the rounds of {@link FollowUpDelivery} in the background, one at a time for each shard, until that shard has no
+ * follow-ups left. Thread-safe.
  */
 public final class FollowUpForwarder {
 
@@ -27,14 +27,14 @@ public final class FollowUpForwarder {
     private final BiConsumer<Runnable, Duration> scheduler;
     private final ErrorHandler errors;
 
-    /** The rosters whose round is queued or running. */
-    private final Set<RosterId> active = new HashSet<>();
+    /** The shards whose round is queued or running. */
+    private final Set<ShardId> active = new HashSet<>();
 
-    /** The rosters that may have got follow-ups since their last round began. */
-    private final Set<RosterId> woken = new HashSet<>();
+    /** The shards that may have got follow-ups since their last round began. */
+    private final Set<ShardId> woken = new HashSet<>();
 
-    /** The rosters whose retry is scheduled. */
-    private final Set<RosterId> retrying = new HashSet<>();
+    /** The shards whose retry is scheduled. */
+    private final Set<ShardId> retrying = new HashSet<>();
 
     /** {@code scheduler} runs a task after a delay, in a thread that may block. */
     public FollowUpForwarder(FollowUpDelivery delivery, BiConsumer<Runnable, Duration> scheduler, ErrorHandler errors) {
@@ -44,14 +44,14 @@ public final class FollowUpForwarder {
     }
 
     /** Asks for a round. Does not block. */
-    synchronized void wake(RosterId source) {
+    synchronized void wake(ShardId source) {
         woken.add(source);
         if (active.add(source)) {
             scheduler.accept(() -> runRound(source), Duration.ZERO);
         }
     }
 
-    private void runRound(RosterId source) {
+    private void runRound(ShardId source) {
         synchronized (this) {
             woken.remove(source);
         }
@@ -67,7 +67,7 @@ public final class FollowUpForwarder {
         }
     }
 
-    private synchronized void planNextRound(RosterId source, Progress progress) {
+    private synchronized void planNextRound(ShardId source, Progress progress) {
         active.remove(source);
         if (progress == Progress.ADVANCED || woken.contains(source)) {
             wake(source);
@@ -76,7 +76,7 @@ public final class FollowUpForwarder {
         }
     }
 
-    private synchronized void retry(RosterId source) {
+    private synchronized void retry(ShardId source) {
         retrying.remove(source);
         wake(source);
     }

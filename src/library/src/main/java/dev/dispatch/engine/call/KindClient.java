@@ -4,13 +4,13 @@ import dev.dispatch.engine.call.watch.WatchPoller;
 import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.cluster.QueryGate;
 import dev.dispatch.engine.cluster.ReplicatingClient;
-import dev.dispatch.engine.cluster.RosterClient;
+import dev.dispatch.engine.cluster.ShardClient;
 import dev.dispatch.engine.cluster.WorkerFinder;
 import dev.dispatch.engine.cluster.heap.HeapBudget;
 import dev.dispatch.engine.cluster.heap.HeapLimit;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
-import dev.dispatch.engine.cluster.protocol.RosterCommand;
-import dev.dispatch.engine.cluster.protocol.RosterQuery;
+import dev.dispatch.engine.cluster.protocol.ShardCommand;
+import dev.dispatch.engine.cluster.protocol.ShardQuery;
 import dev.dispatch.engine.cluster.protocol.UpdateCommand;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.history.FailureGroup;
@@ -22,9 +22,9 @@ import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.query.Search.Result;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.CallTimes;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.NewWorker;
-import dev.dispatch.engine.model.value.RosterEvents;
+import dev.dispatch.engine.model.value.ShardEvents;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.WorkerStore;
@@ -121,7 +121,7 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
         Setup setup = new Setup(
                 store.map(WorkerStore::outbox)
                         .map(outbox -> new OutboxWriter(
-                                outbox, client.rosters(), callers::canSpareConnection, client.nanoTime()))
+                                outbox, client.shards(), callers::canSpareConnection, client.nanoTime()))
                         .orElse(null),
                 store.filter(WorkerStore::isLasting).isPresent(),
                 client.properties().store().acknowledge() == Acknowledge.STORED,
@@ -174,7 +174,7 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
     // ---- For KindWorkers
 
     @Override
-    public <A> List<A> execute(Map<Integer, ? extends RosterCommand<A>> commands) {
+    public <A> List<A> execute(Map<Integer, ? extends ShardCommand<A>> commands) {
         changes.readLock().lock();
         try {
             ReplicatingClient cluster = accepting().cluster();
@@ -186,12 +186,12 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
     }
 
     @Override
-    public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
+    public <R> Map<Integer, R> query(Set<Integer> keys, ShardQuery<R> query) {
         return accepting().cluster().query(keys, query);
     }
 
     @Override
-    public CompletableFuture<Result> queryOnce(int key, RosterQuery<Result> query) {
+    public CompletableFuture<Result> queryOnce(int key, ShardQuery<Result> query) {
         return accepting().cluster().queryOnce(key, query);
     }
 
@@ -330,12 +330,12 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
         this.pause = pause;
     }
 
-    /** Sends the replies of a roster to their callers, and forwards its follow-ups. Does not block. */
-    public void onEvents(int roster, RosterEvents events) {
+    /** Sends the replies of a shard to their callers, and forwards its follow-ups. Does not block. */
+    public void onEvents(int shard, ShardEvents events) {
         Context context = opened().context();
         context.acknowledgments().sendUnsaved(events.replies());
         if (events.hasFollowUps()) {
-            context.followUps().wake(new RosterId(kind.name(), roster));
+            context.followUps().wake(new ShardId(kind.name(), shard));
         }
     }
 
@@ -366,8 +366,8 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
         return kind.observer().stackTraces().find(FailureGroup.place(cause));
     }
 
-    /** The rosters, for callers that do not decode states. */
-    public RosterClient rosters() {
+    /** The shards, for callers that do not decode states. */
+    public ShardClient shards() {
         return this;
     }
 

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.cluster.KindPause;
-import dev.dispatch.engine.cluster.RosterClient;
+import dev.dispatch.engine.cluster.ShardClient;
 import dev.dispatch.engine.cluster.WorkerFinder;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Connects {@link KindWorkers} to the place where the workers of its kind live. In an application, that is the cluster,
- * through a {@link KindClient}. In a unit test, it is one roster in memory, without a store; the defaults are for that
+ * through a {@link KindClient}. In a unit test, it is one shard in memory, without a store; the defaults are for that
  * case.
  */
-public interface KindConnection<S> extends RosterClient {
+public interface KindConnection<S> extends ShardClient {
 
     /**
      * What the {@link CallerRules} must know of the application and its store.
@@ -60,7 +60,7 @@ public interface KindConnection<S> extends RosterClient {
     Reply awaitReply(Function<Message.Caller, Message> send, Duration timeout, CallerLimit.Wait wait);
 
     /**
-     * Asks the store whether it has the idempotency key of a message for an absent worker. The roster must be asked
+     * Asks the store whether it has the idempotency key of a message for an absent worker. The shard must be asked
      * first, because keys move from there to the store.
      *
      * @throws WorkersUnavailableException if the store does not answer
@@ -70,12 +70,12 @@ public interface KindConnection<S> extends RosterClient {
     }
 
     /**
-     * Finds the latest worker of a name that its roster may have forgotten, if it has ended at or after {@code since}.
+     * Finds the latest worker of a name that its shard may have forgotten, if it has ended at or after {@code since}.
      * Throws if the store does not answer.
      */
     Optional<WorkerSnapshot> findStoredEnd(String name, long since);
 
-    /** The names of the selected workers among the ended ones that their rosters may have forgotten. */
+    /** The names of the selected workers among the ended ones that their shards may have forgotten. */
     Set<String> findStoredEnds(Selection selection);
 
     /** The selected names for which rows of the outbox or follow-ups wait. */
@@ -88,7 +88,7 @@ public interface KindConnection<S> extends RosterClient {
     Map<String, List<UUID>> dropWaitingChanges(List<String> names);
 
     /**
-     * Drops what is kept of some names outside their rosters and beyond the reach of a save. Returns the names that had
+     * Drops what is kept of some names outside their shards and beyond the reach of a save. Returns the names that had
      * idempotency keys there.
      */
     Set<String> dropLeftovers(NameFilter names, Set<String> spared);

@@ -44,15 +44,15 @@ final class KindOnCommit<S> extends DeferredChanges<S> {
 
     /** Without a transaction, a change needs the outbox only if it would overtake a row there. */
     private boolean addBehindOthers(OutboxRow row, Caller caller) {
-        workers.rosters.requireOpen();
-        KindConnection.Setup setup = workers.rosters.setup();
+        workers.shards.requireOpen();
+        KindConnection.Setup setup = workers.shards.setup();
         OutboxWriter outbox = setup.outbox();
         return outbox != null
                 && outbox.addBehindOthers(row, caller.context(), setup.callers().holdsConnection());
     }
 
     private void addCallback(OutboxRow row, Runnable plainCall, Caller caller) {
-        workers.rosters.requireOpen();
+        workers.shards.requireOpen();
         if (row.operation() == OutboxRow.Operation.PUT) {
             workers.updater.requireReplaceable(row.name());
         }
@@ -69,7 +69,7 @@ final class KindOnCommit<S> extends DeferredChanges<S> {
                         "A transaction has committed, but its {} of {} ({}) failed; nothing retries it",
                         row.operation(),
                         row.name(),
-                        row.roster().kind(),
+                        row.shard().kind(),
                         e);
             }
         });

@@ -2,12 +2,12 @@ package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.call.watch.Watches;
 import dev.dispatch.engine.cluster.protocol.MessageCommand;
-import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.cluster.protocol.SendCommand;
+import dev.dispatch.engine.cluster.protocol.ShardQuery;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.PresentFailure;
-import dev.dispatch.engine.model.RosterMail.SendResult;
+import dev.dispatch.engine.model.ShardMail.SendResult;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Rejections;
@@ -57,12 +57,12 @@ import org.slf4j.LoggerFactory;
 /**
  * The implementation of {@link Workers} for one kind. Thread-safe.
  *
- * <p>The name of a worker decides which roster holds it, and any instance of the cluster may own that roster. So each
+ * <p>The name of a worker decides which shard holds it, and any instance of the cluster may own that shard. So each
  * method that changes a worker encodes its arguments, builds a command, and passes the command to
  * {@link KindConnection#change}. In an application, that method retries until the owner has run the command and the
  * backups have it. With a store, it also waits until the {@code CommitLoop} of the owner has saved the change;
  * {@code dispatch.store.acknowledge} says what happens if the store is away. A retried command keeps its id, by which
- * the roster deduplicates it. At the owner, {@link CommandHandler} applies the command by the rules of
+ * the shard deduplicates it. At the owner, {@link CommandHandler} applies the command by the rules of
  * {@code WorkerLifecycle}.
  *
  * <p>Each method runs inside {@link CallerRules}, which may refuse it in the caller's transaction or turn.
@@ -75,7 +75,7 @@ public class KindWorkers<S> implements Workers<S> {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     protected final Watches watches;
-    final KindConnection<S> rosters;
+    final KindConnection<S> shards;
     final InstantSource clock;
     final WorkerEncoder<S> encoder;
     final Enlistments<S> enlistments;
@@ -88,17 +88,17 @@ public class KindWorkers<S> implements Workers<S> {
     private final FailureLog fullMailboxes;
 
     @SuppressWarnings("this-escape") // KindOnCommit only stores the reference
-    public KindWorkers(KindConnection<S> rosters, InstantSource clock) {
-        this.kind = rosters.kind();
-        this.rosters = rosters;
+    public KindWorkers(KindConnection<S> shards, InstantSource clock) {
+        this.kind = shards.kind();
+        this.shards = shards;
         this.clock = clock;
         this.encoder = new WorkerEncoder<>(kind);
-        this.enlistments = new Enlistments<>(encoder, rosters, clock);
-        this.updater = new StateUpdater<>(encoder, rosters, clock);
-        this.eraser = new Eraser(rosters, clock);
+        this.enlistments = new Enlistments<>(encoder, shards, clock);
+        this.updater = new StateUpdater<>(encoder, shards, clock);
+        this.eraser = new Eraser(shards, clock);
         this.onCommit = new KindOnCommit<>(this);
-        this.watches = new Watches(kind.name(), rosters, rosters::pollWatches);
-        this.rules = new CallerRules(rosters);
+        this.watches = new Watches(kind.name(), shards, shards::pollWatches);
+        this.rules = new CallerRules(shards);
         this.fullMailboxes = new FailureLog(
                 kind.name(),
                 "The mailbox of",
@@ -121,7 +121,7 @@ public class KindWorkers<S> implements Workers<S> {
     /** Pauses a worker, and enlists it in the same step if its name is free. Returns whether it was enlisted. */
     boolean enlistPaused(NewWorker worker) {
         var command = new WorkerCommand.EnlistPaused(UUID.randomUUID(), NewWorkers.of(List.of(worker)), clock.millis());
-        return rules.apply(Operation.ENLIST, _ -> rosters.change(worker.name(), command) > 0);
+        return rules.apply(Operation.ENLIST, _ -> shards.change(worker.name(), command) > 0);
     }
 
     // ---- Messages
@@ -136,7 +136,7 @@ public class KindWorkers<S> implements Workers<S> {
     /**
      * Sends a message that names this caller, and waits for the reply. The owner pushes the reply when the worker has
      * received the message; with a store, it does so after the save of the new state. If the push gets lost, the
-     * {@link ReplyWaiter} gets the reply from the roster, which it asks a few times a second. The message itself need
+     * {@link ReplyWaiter} gets the reply from the shard, which it asks a few times a second. The message itself need
      * not be saved before the worker receives it, because the caller waits for the save of the result.
      */
     @Override
@@ -145,7 +145,7 @@ public class KindWorkers<S> implements Workers<S> {
         boolean hasKey = Objects.requireNonNull(message, "The message is null").idempotencyKey() != null;
         Reply reply = rules.apply(
                 hasKey ? Operation.CALL_WITH_KEY : Operation.CALL,
-                caller -> rosters.awaitReply(
+                caller -> shards.awaitReply(
                         address -> {
                             Message encoded = encoder.newMessage(name, message, clock.millis(), address);
                             deliver(encoded);
@@ -165,7 +165,7 @@ public class KindWorkers<S> implements Workers<S> {
     }
 
     private void requireNotPaused() {
-        rosters.kindPause().ifPresent(pause -> {
+        shards.kindPause().ifPresent(pause -> {
             throw new WorkersUnavailableException(
                     "The kind %s has been paused since %s, so the message is not sent; resume the kind in the console"
                             .formatted(pause.kind(), pause.at()),
@@ -174,19 +174,19 @@ public class KindWorkers<S> implements Workers<S> {
     }
 
     /**
-     * Puts a message into the mailbox of its worker. Most workers exist, so one command is usually enough. If the
-     * roster has no such worker, the message may be a repeat for a worker that has ended, which only the store knows.
+     * Puts a message into the mailbox of its worker. Most workers exist, so one command is usually enough. If the shard
+     * has no such worker, the message may be a repeat for a worker that has ended, which only the store knows.
      * Otherwise the message creates the worker with the state from {@code Receiver.initial}.
      */
     private void deliver(Message message) {
-        rosters.reserve(message.heapBytes());
+        shards.reserve(message.heapBytes());
         KeyCheck key =
                 KeyCheck.notFound(clock.millis() - kind.settings().keepEnded().toMillis());
         SendResult result = offer(message, null, key);
         WorkersUnavailableException failedCheck = null;
         if (result == SendResult.NO_WORKER && message.key() != null) {
             try {
-                key = rosters.checkKey(message, key.keptSince());
+                key = shards.checkKey(message, key.keptSince());
             } catch (WorkersUnavailableException e) {
                 failedCheck = e;
                 key = deferCheck(message, e);
@@ -203,7 +203,7 @@ public class KindWorkers<S> implements Workers<S> {
                         "There is no worker '%s' in %s; enlist it first, or let Receiver.initial return its state"
                                 .formatted(message.name(), kind.name()));
             }
-            rosters.reserve(initial.heapBytes());
+            shards.reserve(initial.heapBytes());
             result = offer(message, initial, key);
         }
         if (result == SendResult.FULL) {
@@ -216,7 +216,7 @@ public class KindWorkers<S> implements Workers<S> {
     private SendResult offer(Message message, @Nullable NewWorker initial, KeyCheck key) {
         int limit = kind.settings().maxMessages();
         SendCommand send = new SendCommand.Send(UUID.randomUUID(), message, initial, key, limit, clock.millis());
-        return rosters.change(message.name(), send);
+        return shards.change(message.name(), send);
     }
 
     /** Delivers a message whose sender has committed, and so cannot be refused. The sender has reserved the memory. */
@@ -232,15 +232,15 @@ public class KindWorkers<S> implements Workers<S> {
                 return;
             }
             try {
-                key = rosters.checkKey(message, 0);
+                key = shards.checkKey(message, 0);
             } catch (WorkersUnavailableException e) {
                 key = deferCheck(message, e);
             }
         }
-        rosters.change(message.name(), new MessageCommand.Forward(message, initial, key, clock.millis()));
+        shards.change(message.name(), new MessageCommand.Forward(message, initial, key, clock.millis()));
     }
 
-    /** The roster keeps a message whose key could not be checked, and creates its worker once the store answers. */
+    /** The shard keeps a message whose key could not be checked, and creates its worker once the store answers. */
     private static KeyCheck deferCheck(Message message, WorkersUnavailableException reason) {
         log.debug("Cannot check the key of a message for {} now", message.name(), reason);
         return KeyCheck.FAILED;
@@ -292,15 +292,15 @@ public class KindWorkers<S> implements Workers<S> {
     @Override
     public boolean terminate(String name) {
         return rules.apply(
-                Operation.TERMINATE, _ -> rosters.terminate(UUID.randomUUID(), named(name), clock.millis()) > 0);
+                Operation.TERMINATE, _ -> shards.terminate(UUID.randomUUID(), named(name), clock.millis()) > 0);
     }
 
     @Override
     public long terminateAll(WorkerQuery query) {
         return rules.apply(
                 Operation.TERMINATE_ALL,
-                _ -> rosters.terminate(
-                        UUID.randomUUID(), rosters.finder().forChange(queries().selection(query)), clock.millis()));
+                _ -> shards.terminate(
+                        UUID.randomUUID(), shards.finder().forChange(queries().selection(query)), clock.millis()));
     }
 
     @Override
@@ -322,7 +322,7 @@ public class KindWorkers<S> implements Workers<S> {
     }
 
     private boolean control(String name, CommandHandler.Control control) {
-        return rosters.change(
+        return shards.change(
                         named(name),
                         part -> new WorkerCommand.ControlWorkers(UUID.randomUUID(), part, control, clock.millis()))
                 > 0;
@@ -343,24 +343,24 @@ public class KindWorkers<S> implements Workers<S> {
         return onCommit;
     }
 
-    /** These changes become part of the turn's result, and are applied only if the roster accepts that result. */
+    /** These changes become part of the turn's result, and are applied only if the shard accepts that result. */
     @Override
     public OnCommit<S> afterTurn(Turn turn) {
         return new DeferredChanges.AfterTurn<>(this, turn);
     }
 
-    // ---- Reads. They ask the roster, which has the latest state. Only an ended worker may need the store
+    // ---- Reads. They ask the shard, which has the latest state. Only an ended worker may need the store
 
     @Override
     public Optional<Status<S>> find(String name) {
         return rules.apply(
                 Operation.READ,
-                _ -> status(rosters.lookUp(encoder.checkLookup(name)).worker()));
+                _ -> status(shards.lookUp(encoder.checkLookup(name)).worker()));
     }
 
     @Override
     public Stream<Status<S>> stream() {
-        return rules.apply(Operation.READ, _ -> rosters.workers().map(this::statusOf));
+        return rules.apply(Operation.READ, _ -> shards.workers().map(this::statusOf));
     }
 
     @Override
@@ -368,32 +368,32 @@ public class KindWorkers<S> implements Workers<S> {
         Paging paging = new Paging(number, size);
         Page page = rules.apply(
                 Operation.READ,
-                _ -> rosters.finder().page(queries().selection(query), queries().order(query), paging));
+                _ -> shards.finder().page(queries().selection(query), queries().order(query), paging));
         return new WorkerPage<>(page.workers().stream().map(this::statusOf).toList(), number, size, page.total());
     }
 
     @Override
     public long count(WorkerQuery query) {
-        return rules.apply(Operation.READ, _ -> rosters.finder().count(queries().selection(query)));
+        return rules.apply(Operation.READ, _ -> shards.finder().count(queries().selection(query)));
     }
 
     @Override
     public Map<String, Long> countByInstance() {
         // Only the sizes matter, so the sweep names no real instance
         return rules
-                .apply(Operation.READ, _ -> rosters.query(rosters.keys(), new RosterQuery.Sweep(new UUID(0, 0))))
+                .apply(Operation.READ, _ -> shards.query(shards.keys(), new ShardQuery.Sweep(new UUID(0, 0))))
                 .entrySet()
                 .stream()
-                .filter(roster -> roster.getValue().workers() > 0)
+                .filter(shard -> shard.getValue().workers() > 0)
                 .collect(Collectors.toUnmodifiableMap(
-                        roster -> rosters.ownerName(roster.getKey()),
-                        roster -> (long) roster.getValue().workers(),
+                        shard -> shards.ownerName(shard.getKey()),
+                        shard -> (long) shard.getValue().workers(),
                         Long::sum));
     }
 
     @Override
     public String instanceOf(String name) {
-        return rules.apply(Operation.READ, _ -> rosters.instanceOf(encoder.checkLookup(name)));
+        return rules.apply(Operation.READ, _ -> shards.instanceOf(encoder.checkLookup(name)));
     }
 
     @Override
@@ -411,7 +411,7 @@ public class KindWorkers<S> implements Workers<S> {
         return new Status<>(
                 worker.name(),
                 kind.read(worker).state(),
-                rosters.instanceOf(worker.name()),
+                shards.instanceOf(worker.name()),
                 worker.nextTurnAt() == Deadline.NEVER ? null : Instant.ofEpochMilli(worker.nextTurnAt()),
                 entry.paused(),
                 PresentFailure.text(worker));
@@ -420,21 +420,21 @@ public class KindWorkers<S> implements Workers<S> {
     @Override
     public Optional<Ended<S>> findEnded(String name) {
         if (rules.apply(
-                Operation.READ, _ -> rosters.lookUp(encoder.checkLookup(name)).worker() != null)) {
+                Operation.READ, _ -> shards.lookUp(encoder.checkLookup(name)).worker() != null)) {
             return Optional.empty();
         }
         // A full save ends the rows of missing workers. It knows neither their cause nor their last state
         return lastEnd(name).filter(end -> end.cause() != null).map(this::ended);
     }
 
-    /** Finds the end of a worker that is absent. Asks the roster first, because ends move from there to the store. */
+    /** Finds the end of a worker that is absent. Asks the shard first, because ends move from there to the store. */
     Optional<WorkerSnapshot> lastEnd(String name) {
         long since = clock.millis() - kind.settings().keepEnded().toMillis();
-        return rosters.query(Set.of(rosters.key(name)), new RosterQuery.FindLastEnd(name)).values().stream()
+        return shards.query(Set.of(shards.key(name)), new ShardQuery.FindLastEnd(name)).values().stream()
                 .flatMap(found -> Stream.ofNullable(found.worker()))
                 .filter(ended -> ended.endedAt() >= since)
                 .findAny()
-                .or(() -> rules.apply(Operation.FIND_ENDED, _ -> rosters.findStoredEnd(name, since)));
+                .or(() -> rules.apply(Operation.FIND_ENDED, _ -> shards.findStoredEnd(name, since)));
     }
 
     private Ended<S> ended(WorkerSnapshot worker) {

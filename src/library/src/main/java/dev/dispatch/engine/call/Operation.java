@@ -2,7 +2,7 @@ package dev.dispatch.engine.call;
 
 /** The methods of {@code Workers} and {@code OnCommit}, as far as {@link CallerRules} must tell them apart. */
 enum Operation {
-    /** A method that asks only the rosters, such as {@code find}. */
+    /** A method that asks only the shards, such as {@code find}. */
     READ("", ""),
 
     /** The part of {@code findEnded} that asks the store. */

@@ -9,7 +9,7 @@ import java.lang.invoke.VarHandle;
 import java.time.InstantSource;
 import java.util.Objects;
 
-/** Translates a {@link WorkerQuery} for the rosters of one kind. Thread-safe. */
+/** Translates a {@link WorkerQuery} for the shards of one kind. Thread-safe. */
 record QueryTranslator(StateFields fields, InstantSource clock) {
     private static final VarHandle QUERY = contentOfWorkerQuery();
 

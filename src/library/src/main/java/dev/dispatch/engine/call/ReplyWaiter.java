@@ -1,7 +1,7 @@
 package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.cluster.ReplicatingClient;
-import dev.dispatch.engine.cluster.RosterClient;
+import dev.dispatch.engine.cluster.ShardClient;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.MessageCommand;
 import dev.dispatch.engine.cluster.protocol.MessageCommand.CallProgress;
@@ -31,13 +31,13 @@ import org.jspecify.annotations.Nullable;
  * @param futures creates the futures on which callers wait: plain ones, or those of a simulation
  */
 public record ReplyWaiter(
-        RosterClient rosters,
+        ShardClient shards,
         ReplicatingClient client,
         Acknowledgments acknowledgments,
         InstantSource clock,
         Supplier<CompletableFuture<Acknowledgment>> futures) {
 
-    /** Well below the time for which a roster keeps a reply. */
+    /** Well below the time for which a shard keeps a reply. */
     private static final long POLL_MILLIS = 300;
 
     /** Implements {@link KindConnection#awaitReply}. */
@@ -91,8 +91,8 @@ public record ReplyWaiter(
     private @Nullable Reply poll(Message message) {
         CallProgress progress;
         try {
-            int key = rosters.key(message.name());
-            progress = rosters.query(Set.of(key), new MessageCommand.FindReply(message.name(), message.id()))
+            int key = shards.key(message.name());
+            progress = shards.query(Set.of(key), new MessageCommand.FindReply(message.name(), message.id()))
                     .get(key);
         } catch (WorkersUnavailableException e) {
             throw noReply(message, "this instance is stopping, or cannot reach the worker", e);
@@ -111,7 +111,7 @@ public record ReplyWaiter(
 
     private boolean claim(Message message, Reply reply) {
         try {
-            return rosters.change(
+            return shards.change(
                     message.name(),
                     new MessageCommand.ClaimReply(
                             UUID.randomUUID(), message.name(), message.id(), reply.token(), clock.millis()));

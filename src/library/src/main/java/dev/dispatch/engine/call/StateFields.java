@@ -43,11 +43,10 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.node.ContainerNode;
 
 /**
- * Translates the Java name of a field into a {@link JsonField}. It refuses each field that a roster could not compare
- * as Java does, because the query would silently give a wrong result. Thread-safe.
+ * Translates the Java name of a field into a {@link JsonField}. It refuses each field that a shard could not compare as
+ * Java does, because the query would silently give a wrong result. Thread-safe.
  *
- * <p>The caller describes the fields, because a roster runs no code of the application, and its owner may lack the
- * bean.
+ * <p>The caller describes the fields, because a shard runs no code of the application, and its owner may lack the bean.
  */
 final class StateFields {
 

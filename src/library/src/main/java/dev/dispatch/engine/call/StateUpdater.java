@@ -44,12 +44,12 @@ final class StateUpdater<S> {
     final UpdateCommands<S> commands;
     private final WorkerKind<S> kind;
     private final WorkerEncoder<S> encoder;
-    private final KindConnection<S> rosters;
+    private final KindConnection<S> shards;
     private final InstantSource clock;
 
-    StateUpdater(WorkerEncoder<S> encoder, KindConnection<S> rosters, InstantSource clock) {
+    StateUpdater(WorkerEncoder<S> encoder, KindConnection<S> shards, InstantSource clock) {
         this.encoder = encoder;
-        this.rosters = rosters;
+        this.shards = shards;
         this.clock = clock;
         this.kind = encoder.kind();
         this.commands = new UpdateCommands<>(kind, clock);
@@ -104,12 +104,12 @@ final class StateUpdater<S> {
     }
 
     private CommandHandler.UpdateResult replace(WorkerSnapshot worker, UpdateCommand.UpdateWorker update) {
-        rosters.reserve(ArrayBytes.growth(worker.entry().state(), update.state()));
-        return rosters.change(worker.name(), update);
+        shards.reserve(ArrayBytes.growth(worker.entry().state(), update.state()));
+        return shards.change(worker.name(), update);
     }
 
     private @Nullable WorkerSnapshot snapshot(String name) {
-        return rosters.lookUp(encoder.checkLookup(name)).worker();
+        return shards.lookUp(encoder.checkLookup(name)).worker();
     }
 
     private static IllegalStateException busyInTurn(String name) {

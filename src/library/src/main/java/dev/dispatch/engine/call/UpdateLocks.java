@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 
 /**
  * A fair lock for each worker that is being updated, so that callers at this instance do not conflict with each other.
- * The locks only save retries: the compare-and-set in the roster keeps updates correct. Thread-safe.
+ * The locks only save retries: the compare-and-set in the shard keeps updates correct. Thread-safe.
  */
 final class UpdateLocks {
     /**

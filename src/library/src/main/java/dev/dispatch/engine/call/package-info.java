@@ -1,4 +1,4 @@
-/** Implements {@code Workers}, and carries its calls to the rosters; begin with {@code KindWorkers}. */
+/** Implements {@code Workers}, and carries its calls to the shards; begin with {@code KindWorkers}. */
 @NullMarked
 package dev.dispatch.engine.call;
 

@@ -31,7 +31,7 @@ public final class ClusterMonitor {
      */
     private static final int POLLS_PER_DETECTION = 16;
 
-    /** The pause after a change. More changes are likely then, because rosters migrate one after the other. */
+    /** The pause after a change. More changes are likely then, because shards migrate one after the other. */
     private static final long FAST_PAUSE_MILLIS = 10;
 
     private static final long FAST_POLLING_MILLIS = 2_000;
@@ -55,14 +55,14 @@ public final class ClusterMonitor {
         this.polls = new Loop("cluster-watch", this::step, PAUSE_MILLIS, failures);
     }
 
-    /** Starts a thread. The client can be that of any kind, as all kinds have their rosters at the same instances. */
+    /** Starts a thread. The client can be that of any kind, as all kinds have their shards at the same instances. */
     public static ClusterMonitor start(
             HazelcastInstance member, ReplicatingClient client, InstantSource clock, ErrorHandler failures) {
-        if (!client.rosters().areStored()) { // with a store, a freeze ends the permit
+        if (!client.shards().areStored()) { // with a store, a freeze ends the permit
             client.gate()
                     .setFreezeCheck(
                             new FreezeDetector(client.properties().cluster().failureDetection())
-                                    .watch(member, client.rosters()::askOthers));
+                                    .watch(member, client.shards()::askOthers));
         }
         ClusterMonitor watch = new ClusterMonitor(client, clock, failures);
         watch.polls.start();
@@ -120,7 +120,7 @@ public final class ClusterMonitor {
     public long step() {
         Gate gate = client.gate();
         List<Object> present = List.of(
-                client.rosters().own(),
+                client.shards().own(),
                 client.instances().memberIds(),
                 gate.permit(),
                 gate.isOpen(),
@@ -138,6 +138,6 @@ public final class ClusterMonitor {
 
     private long calmPause() {
         long detection = client.properties().cluster().failureDetection().toMillis();
-        return client.rosters().areStored() ? PAUSE_MILLIS : Math.min(PAUSE_MILLIS, detection / POLLS_PER_DETECTION);
+        return client.shards().areStored() ? PAUSE_MILLIS : Math.min(PAUSE_MILLIS, detection / POLLS_PER_DETECTION);
     }
 }

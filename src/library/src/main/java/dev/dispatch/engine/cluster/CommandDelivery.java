@@ -3,7 +3,7 @@ package dev.dispatch.engine.cluster;
 import com.hazelcast.cluster.Member;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.DurableCommand;
-import dev.dispatch.engine.cluster.protocol.RosterCommand;
+import dev.dispatch.engine.cluster.protocol.ShardCommand;
 import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.model.roster.CallTimes;
 import dev.dispatch.engine.model.value.Acknowledgment;
@@ -22,12 +22,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Delivers one command to one stored roster. It sends the command again and again until it is acknowledged. Each such
- * {@link DurableCommand} is a <em>copy</em>, and the roster deduplicates the copies. Only the caller's thread uses a
+ * Delivers one command to one stored shard. It sends the command again and again until it is acknowledged. Each such
+ * {@link DurableCommand} is a <em>copy</em>, and the shard deduplicates the copies. Only the caller's thread uses a
  * delivery.
  *
- * <p>A roster forgets the ids of commands at a load, and after some time. A delayed copy could then run a command
- * twice. So a command expires at a deadline, and at the roster's next load.
+ * <p>A shard forgets the ids of commands at a load, and after some time. A delayed copy could then run a command twice.
+ * So a command expires at a deadline, and at the shard's next load.
  */
 final class CommandDelivery<A> {
 
@@ -57,14 +57,14 @@ final class CommandDelivery<A> {
     private final Acknowledgments acknowledgments;
     private final Acknowledge rule;
     private final int key;
-    private final RosterCommand<A> command;
+    private final ShardCommand<A> command;
     private final long deadline;
 
     /** The copies without an outcome. A slow outcome of an earlier copy is as good as that of the last one. */
     private final Deque<Copy> open = new ArrayDeque<>();
 
     /**
-     * The load of the roster that the copies name; 0 while it is unknown. It must not change once a copy may have run.
+     * The load of the shard that the copies name; 0 while it is unknown. It must not change once a copy may have run.
      */
     private long load;
 
@@ -88,7 +88,7 @@ final class CommandDelivery<A> {
             Acknowledgments acknowledgments,
             Acknowledge rule,
             int key,
-            RosterCommand<A> command) {
+            ShardCommand<A> command) {
         this.client = client;
         this.acknowledgments = acknowledgments;
         this.rule = command.requiresStore() ? Acknowledge.STORED : rule;
@@ -101,7 +101,7 @@ final class CommandDelivery<A> {
     /** Sends a copy, unless the last one is still expected to succeed. */
     void sendIfDue(Permit permit) {
         long now = client.nanoTime().getAsLong();
-        Optional<Member> owner = client.rosters().owner(key);
+        Optional<Member> owner = client.shards().owner(key);
         Copy last = open.peekLast();
         boolean isExpected = last != null
                 && last.since() == permit.since()
@@ -126,7 +126,7 @@ final class CommandDelivery<A> {
                 client.instances().process(),
                 ticket));
         CompletionStage<Outcome> outcome =
-                client.rosters().submit(key, copy).thenComposeAsync(reply -> confirm(reply, saved), SAME_THREAD);
+                client.shards().submit(key, copy).thenComposeAsync(reply -> confirm(reply, saved), SAME_THREAD);
         open.add(new Copy(ticket, permit.since(), now, owner, outcome.toCompletableFuture()));
     }
 
@@ -188,7 +188,7 @@ final class CommandDelivery<A> {
         return switch (reply.status()) {
             case NOT_READY -> {
                 copiesThatMayHaveRun--;
-                waitReason = client.rosters().whyMissing;
+                waitReason = client.shards().whyMissing;
                 yield false;
             }
             case OTHER_LOAD -> {
@@ -222,7 +222,7 @@ final class CommandDelivery<A> {
         client.loads.put(key, present);
         awaitsSave = false;
         if (load == 0) {
-            // No roster runs a copy that names no load, so it does not matter what became of the others
+            // No shard runs a copy that names no load, so it does not matter what became of the others
             close();
             copiesThatMayHaveRun = 0;
         }

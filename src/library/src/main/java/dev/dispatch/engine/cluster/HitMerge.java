@@ -17,34 +17,34 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the sorted hits of rosters. Each roster is asked only for its likely share of the needed hits, and again if
- * that is too few. Not thread-safe.
+ * Merges the sorted hits of shards. Each shard is asked only for its likely share of the needed hits, and again if that
+ * is too few. Not thread-safe.
  */
 final class HitMerge {
-    private final BiFunction<Set<Integer>, Search, Map<Integer, Result>> rosters;
+    private final BiFunction<Set<Integer>, Search, Map<Integer, Result>> shards;
     private final Search search;
     private final PriorityQueue<Cursor> cursors = new PriorityQueue<>(this::compare);
     private long matching;
     private @Nullable Hit last;
 
     HitMerge(
-            BiFunction<Set<Integer>, Search, Map<Integer, Result>> rosters,
+            BiFunction<Set<Integer>, Search, Map<Integer, Result>> shards,
             Set<Integer> keys,
             Search search,
             long needed) {
-        this.rosters = rosters;
+        this.shards = shards;
         this.search = search;
         this.last = search.after();
-        // Names are hashed to rosters: the share of one roster in ten thousand exceeds the mean by four deviations
+        // Names are hashed to shards: the share of one shard in ten thousand exceeds the mean by four deviations
         double mean = (double) needed / keys.size();
         int share = (int) Math.ceil(mean + 4 * Math.sqrt(mean) + 2);
-        rosters.apply(keys, search.taking(share, Detail.SHORT_KEY)).forEach((key, result) -> {
+        shards.apply(keys, search.taking(share, Detail.SHORT_KEY)).forEach((key, result) -> {
             matching += result.matching();
             advance(new Cursor(key, result));
         });
     }
 
-    /** The number of selected workers in all rosters. */
+    /** The number of selected workers in all shards. */
     long matching() {
         return matching;
     }
@@ -94,7 +94,7 @@ final class HitMerge {
                 : search.order().compare(one.head(), other.head());
     }
 
-    /** The hits of one roster. It keeps at most one long text at a time. */
+    /** The hits of one shard. It keeps at most one long text at a time. */
     private final class Cursor {
         final int key;
         final Queue<Hit> hits;
@@ -123,7 +123,7 @@ final class HitMerge {
         }
 
         Result ask(Search question) {
-            return rosters.apply(Set.of(key), question).getOrDefault(key, Result.NONE);
+            return shards.apply(Set.of(key), question).getOrDefault(key, Result.NONE);
         }
     }
 }

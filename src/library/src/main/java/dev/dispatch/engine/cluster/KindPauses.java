@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * store, each heartbeat then {@linkplain #load loads} the truth. Without one, the instances {@linkplain #keepInMemory
  * pass the pauses on} to each new member. Thread-safe.
  *
- * <p>Rosters know nothing of a paused kind, because the turn loop only stops asking for turns. So each worker keeps its
+ * <p>Shards know nothing of a paused kind, because the turn loop only stops asking for turns. So each worker keeps its
  * own pause.
  */
 public final class KindPauses {

@@ -14,8 +14,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Keeps the queries of an instance from crowding turns out. Rosters share their partition thread, and a turn needs that
- * thread several times. So however many threads ask, a turn waits for about one batch of rosters. Thread-safe.
+ * Keeps the queries of an instance from crowding turns out. Shards share their partition thread, and a turn needs that
+ * thread several times. So however many threads ask, a turn waits for about one batch of shards. Thread-safe.
  */
 public final class QueryGate {
     private static final Duration MAX_PAUSE = Duration.ofMillis(25);
@@ -53,8 +53,8 @@ public final class QueryGate {
     }
 
     /**
-     * Asks a few rosters at a time, and pauses after each batch for as long as it took. The batches grow only while
-     * they are quick, so large rosters are asked one by one.
+     * Asks a few shards at a time, and pauses after each batch for as long as it took. The batches grow only while they
+     * are quick, so large shards are asked one by one.
      */
     <R> Map<Integer, R> askInBatches(Set<Integer> keys, Function<Set<Integer>, Map<Integer, R>> query) {
         Map<Integer, R> answers = new HashMap<>();

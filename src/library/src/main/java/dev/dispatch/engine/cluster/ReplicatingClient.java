@@ -7,8 +7,8 @@ import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.FindHeapShortage;
 import dev.dispatch.engine.cluster.protocol.MemoryCommand;
-import dev.dispatch.engine.cluster.protocol.RosterCommand;
-import dev.dispatch.engine.cluster.protocol.RosterQuery;
+import dev.dispatch.engine.cluster.protocol.ShardCommand;
+import dev.dispatch.engine.cluster.protocol.ShardQuery;
 import dev.dispatch.engine.instances.Gate;
 import dev.dispatch.engine.instances.Instance;
 import dev.dispatch.engine.instances.Instances;
@@ -41,9 +41,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries the commands and queries of one kind to the owners of its rosters, and retries them for ten seconds at most.
- * A retried command keeps its id, so it is executed once. A change of many rosters may take longer, as long as their
- * saves make progress. Thread-safe.
+ * Carries the commands and queries of one kind to the owners of its shards, and retries them for ten seconds at most. A
+ * retried command keeps its id, so it is executed once. A change of many shards may take longer, as long as their saves
+ * make progress. Thread-safe.
  *
  * <p>A change returns when the backups have it. With a store, it also waits for its save, as far as
  * {@code dispatch.store.acknowledge} asks for that. With {@code prefer-stored}, a change also succeeds during an
@@ -52,10 +52,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A long save does not count as an outage. Otherwise changes would return before they are saved.
  */
-public class ReplicatingClient implements RosterClient {
+public class ReplicatingClient implements ShardClient {
     public static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
-    private final Rosters rosters;
+    private final Shards shards;
     private final Instances instances;
     private final DispatchProperties properties;
     private final LongSupplier nanoTime;
@@ -65,7 +65,7 @@ public class ReplicatingClient implements RosterClient {
     private final @Nullable Acknowledgments acknowledgments;
 
     /**
-     * Caches the id of the present load of each roster, which each command must name. An owner corrects an outdated id
+     * Caches the id of the present load of each shard, which each command must name. An owner corrects an outdated id
      * in its reply.
      */
     final Map<Integer, Long> loads = new ConcurrentHashMap<>();
@@ -76,13 +76,13 @@ public class ReplicatingClient implements RosterClient {
      */
     public ReplicatingClient(
             String kind,
-            Rosters rosters,
+            Shards shards,
             Instances instances,
             DispatchProperties properties,
             @Nullable Acknowledgments acknowledgments,
             LongSupplier nanoTime,
             LongConsumer parkNanos) {
-        this.rosters = rosters;
+        this.shards = shards;
         this.instances = instances;
         this.properties = properties;
         this.nanoTime = nanoTime;
@@ -91,8 +91,8 @@ public class ReplicatingClient implements RosterClient {
         this.acknowledgments = acknowledgments;
     }
 
-    public Rosters rosters() {
-        return rosters;
+    public Shards shards() {
+        return shards;
     }
 
     public Instances instances() {
@@ -113,23 +113,23 @@ public class ReplicatingClient implements RosterClient {
 
     @Override
     public Set<Integer> keys() {
-        return rosters.all();
+        return shards.all();
     }
 
     @Override
     public int key(String name) {
-        return rosters.key(name);
+        return shards.key(name);
     }
 
     @Override
     public String ownerName(int key) {
-        return rosters.ownerName(key);
+        return shards.ownerName(key);
     }
 
     // Changes
 
     @Override
-    public <A> List<A> execute(Map<Integer, ? extends RosterCommand<A>> commands) {
+    public <A> List<A> execute(Map<Integer, ? extends ShardCommand<A>> commands) {
         return execute(commands, properties().store().acknowledge());
     }
 
@@ -137,28 +137,28 @@ public class ReplicatingClient implements RosterClient {
      * Makes a change whose caller cannot roll back. A refusal would lose it, so an outage of the store does not refuse
      * it.
      */
-    public <A> List<A> executeAfterCommit(Map<Integer, ? extends RosterCommand<A>> commands) {
+    public <A> List<A> executeAfterCommit(Map<Integer, ? extends ShardCommand<A>> commands) {
         Acknowledge rule = properties().store().acknowledge();
         return execute(commands, rule == Acknowledge.STORED ? Acknowledge.PREFER_STORED : rule);
     }
 
-    private <A> List<A> execute(Map<Integer, ? extends RosterCommand<A>> commands, Acknowledge rule) {
+    private <A> List<A> execute(Map<Integer, ? extends ShardCommand<A>> commands, Acknowledge rule) {
         if (acknowledgments != null) {
             return executeDurably(commands, rule, acknowledgments);
         }
         return deliver(commands, nanoTime().getAsLong(), gate().admitChange());
     }
 
-    /** Executes one command for each roster without a store, in parallel. {@code ticket} is from the gate. */
-    private <A> List<A> deliver(Map<Integer, ? extends RosterCommand<A>> commands, long start, int ticket) {
+    /** Executes one command for each shard without a store, in parallel. {@code ticket} is from the gate. */
+    private <A> List<A> deliver(Map<Integer, ? extends ShardCommand<A>> commands, long start, int ticket) {
 
         Map<Integer, CompletionStage<@Nullable Integer>> sent = new HashMap<>();
-        commands.forEach((key, command) -> sent.put(key, rosters.submit(key, new MemoryCommand(command))));
+        commands.forEach((key, command) -> sent.put(key, shards.submit(key, new MemoryCommand(command))));
         List<A> answers = new ArrayList<>();
         commands.forEach((key, command) -> {
             Supplier<CompletionStage<@Nullable Integer>> repeat = () -> {
                 gate().confirmChange(ticket);
-                return rosters.submit(key, new MemoryCommand(command));
+                return shards.submit(key, new MemoryCommand(command));
             };
             Integer code = await(start, Objects.requireNonNull(sent.get(key)), repeat, () -> true, Objects::nonNull);
             answers.add(command.answers().decode(Objects.requireNonNull(code)));
@@ -169,7 +169,7 @@ public class ReplicatingClient implements RosterClient {
 
     /** Sends all commands at once, and repeats each one until it is acknowledged, or the time is up. */
     private <A> List<A> executeDurably(
-            Map<Integer, ? extends RosterCommand<A>> commands, Acknowledge rule, Acknowledgments saves) {
+            Map<Integer, ? extends ShardCommand<A>> commands, Acknowledge rule, Acknowledgments saves) {
         long start = nanoTime().getAsLong();
         Permit permit = awaitPermit(start);
         gate().admitChange();
@@ -236,27 +236,27 @@ public class ReplicatingClient implements RosterClient {
 
     // Queries
 
-    /** Without a store, rosters that do not exist yet have no answer. */
+    /** Without a store, shards that do not exist yet have no answer. */
     @Override
-    public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
+    public <R> Map<Integer, R> query(Set<Integer> keys, ShardQuery<R> query) {
         long start = nanoTime().getAsLong();
-        RosterQuery<R> sent = ifCompared(awaitPermit(start), query);
-        // A copy of a late scan would only add to the load, unless a roster has moved
-        boolean isScan = query instanceof RosterQuery.FindHits || query instanceof RosterQuery.FindNames;
+        ShardQuery<R> sent = ifCompared(awaitPermit(start), query);
+        // A copy of a late scan would only add to the load, unless a shard has moved
+        boolean isScan = query instanceof ShardQuery.FindHits || query instanceof ShardQuery.FindNames;
         List<String> owners = isScan ? ownersOf(keys) : List.of();
         BooleanSupplier mayBeLost = () -> !isScan || !ownersOf(keys).equals(owners);
         if (keys.size() == 1) { // takes a fraction of the time
             int key = keys.iterator().next();
             R answer = this.<@Nullable R>await(
                     start,
-                    () -> rosters.submit(key, sent),
+                    () -> shards.submit(key, sent),
                     mayBeLost,
                     each -> isComplete(start, keys, each == null ? Set.of() : keys));
             return answer == null ? Map.of() : Map.of(key, answer);
         }
         return await(
                 start,
-                () -> rosters.submit(keys, sent),
+                () -> shards.submit(keys, sent),
                 mayBeLost,
                 answers -> isComplete(start, keys, answers.keySet()));
     }
@@ -265,39 +265,38 @@ public class ReplicatingClient implements RosterClient {
         return keys.stream().map(this::ownerName).toList();
     }
 
-    private static <R> RosterQuery<R> ifCompared(Permit permit, RosterQuery<R> query) {
-        return permit.since() == 0 ? query : new RosterQuery.IfCompared<>(permit.since(), query);
+    private static <R> ShardQuery<R> ifCompared(Permit permit, ShardQuery<R> query) {
+        return permit.since() == 0 ? query : new ShardQuery.IfCompared<>(permit.since(), query);
     }
 
     @Override
-    public CompletableFuture<Result> queryOnce(int key, RosterQuery<Result> query) {
+    public CompletableFuture<Result> queryOnce(int key, ShardQuery<Result> query) {
         Permit permit = gate().permit();
         if (!permit.isGranted() || gate().awaitsOwnPromotion()) {
             return CompletableFuture.failedFuture(new WorkersUnavailableException(permit.reason(), null));
         }
-        return rosters()
-                .submit(key, ifCompared(permit, query))
+        return shards().submit(key, ifCompared(permit, query))
                 .thenApplyAsync(this::requireLoaded, Runnable::run)
                 .toCompletableFuture()
                 .orTimeout(CallTimes.ATTEMPT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private Result requireLoaded(@Nullable Result answer) {
-        if (answer == null && rosters().areStored()) {
-            throw new WorkersUnavailableException(rosters().whyMissing, null);
+        if (answer == null && shards().areStored()) {
+            throw new WorkersUnavailableException(shards().whyMissing, null);
         }
         return answer == null ? Result.NONE : answer;
     }
 
-    /** Whether no stored roster is missing. Throws if a missing roster does not fit into the heaps. */
+    /** Whether no stored shard is missing. Throws if a missing shard does not fit into the heaps. */
     private boolean isComplete(long start, Set<Integer> keys, Set<Integer> answered) {
-        if (answered.size() == keys.size() || !rosters.areStored()) {
+        if (answered.size() == keys.size() || !shards.areStored()) {
             return true;
         }
         int missing =
                 keys.stream().filter(key -> !answered.contains(key)).findAny().orElseThrow();
         String shortage = this.<@Nullable String>await(
-                start, () -> rosters().submit(missing, new FindHeapShortage()), () -> true, any -> true);
+                start, () -> shards().submit(missing, new FindHeapShortage()), () -> true, any -> true);
         if (shortage != null) {
             throw new WorkersUnavailableException(shortage, null);
         }
@@ -324,7 +323,7 @@ public class ReplicatingClient implements RosterClient {
 
     /**
      * Sends an idempotent request, and waits for the answer. Repeats the request if members leave or do not answer, or
-     * if rosters are not loaded yet, until {@link CallTimes#TIMEOUT} has passed since the {@code nanoTime}
+     * if shards are not loaded yet, until {@link CallTimes#TIMEOUT} has passed since the {@code nanoTime}
      * {@code start}.
      *
      * @param mayBeLost whether a late request is sent again
@@ -350,7 +349,7 @@ public class ReplicatingClient implements RosterClient {
                 if (isLoaded.test(received)) {
                     return received;
                 }
-                pause(start, rosters.whyMissing);
+                pause(start, shards.whyMissing);
             } catch (ExecutionException e) {
                 requireRetriable(e);
                 if (left == 0) {
@@ -394,7 +393,7 @@ public class ReplicatingClient implements RosterClient {
     /** Throws unless an operation has failed only because members come or go. */
     public void requireRetriable(Exception e) {
         if (e.getCause() instanceof HazelcastInstanceNotActiveException) {
-            throw Rosters.leaving(e);
+            throw Shards.leaving(e);
         }
         if (e.getCause() instanceof NoDataMemberInClusterException
                 && instances.self().state() != Instance.State.ACTIVE) {
@@ -404,7 +403,7 @@ public class ReplicatingClient implements RosterClient {
                 || e.getCause() instanceof LocalMemberResetException
                 || e.getCause() instanceof NoDataMemberInClusterException;
         if (!membersLeave) {
-            throw new IllegalStateException("A command or query of a roster failed", e.getCause());
+            throw new IllegalStateException("A command or query of a shard failed", e.getCause());
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.cluster;
 
-import dev.dispatch.engine.cluster.protocol.RosterQuery;
-import dev.dispatch.engine.cluster.protocol.RosterQuery.FindNames;
+import dev.dispatch.engine.cluster.protocol.ShardQuery;
+import dev.dispatch.engine.cluster.protocol.ShardQuery.FindNames;
 import dev.dispatch.engine.model.query.Hit;
 import dev.dispatch.engine.model.query.Order;
 import dev.dispatch.engine.model.query.Paging;
@@ -26,12 +26,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts, lists and pages the selected workers of a kind, through the {@link QueryGate}. Rosters answer with names and
+ * Counts, lists and pages the selected workers of a kind, through the {@link QueryGate}. Shards answer with names and
  * sort keys, so only the states of the page itself move. Thread-safe.
  *
  * @param maxWait for other queries
  */
-public record WorkerFinder(String kind, RosterClient client, QueryGate gate, Duration maxWait) {
+public record WorkerFinder(String kind, ShardClient client, QueryGate gate, Duration maxWait) {
     /** A page that begins beyond so many workers counts as a slow query. */
     private static final int DEEP = 1_000;
 
@@ -98,9 +98,9 @@ public record WorkerFinder(String kind, RosterClient client, QueryGate gate, Dur
         return new Page(workers, before);
     }
 
-    /** For a deep page, samples of the rosters first tell where to start. */
+    /** For a deep page, samples of the shards first tell where to start. */
     private Page page(Set<Integer> keys, Search search, long offset, int size) {
-        // Half a step in each roster, and two standard deviations of the sampled part
+        // Half a step in each shard, and two standard deviations of the sampled part
         int margin = 1 + (int) (keys.size() / 2.0 + 2 * Math.sqrt(10.0 * offset) / Search.SAMPLE_STEP);
         int last = (int) (offset / Search.SAMPLE_STEP) - margin;
         List<Hit> samples = last < 0
@@ -158,12 +158,11 @@ public record WorkerFinder(String kind, RosterClient client, QueryGate gate, Dur
     }
 
     private Map<Integer, Result> ask(Set<Integer> keys, Search search) {
-        return ask(
-                keys, search.selection(), search.readsStates(), part -> new RosterQuery.FindHits(search.among(part)));
+        return ask(keys, search.selection(), search.readsStates(), part -> new ShardQuery.FindHits(search.among(part)));
     }
 
     private <R> Map<Integer, R> ask(
-            Set<Integer> keys, Selection selection, boolean readsStates, Function<Selection, RosterQuery<R>> query) {
+            Set<Integer> keys, Selection selection, boolean readsStates, Function<Selection, ShardQuery<R>> query) {
         return readsStates && !selection.names().isListed()
                 ? gate.askInBatches(keys, batch -> client.query(batch, query.apply(selection)))
                 : client.query(keys, selection, query);

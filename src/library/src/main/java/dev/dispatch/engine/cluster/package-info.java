@@ -1,6 +1,4 @@
-/**
- * Reaches the rosters from any instance. Begin with {@link ReplicatingClient}. The commands are in {@code protocol}.
- */
+/** Reaches the shards from any instance. Begin with {@link ReplicatingClient}. The commands are in {@code protocol}. */
 @NullMarked
 package dev.dispatch.engine.cluster;
 

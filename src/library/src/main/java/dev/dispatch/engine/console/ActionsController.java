@@ -3,7 +3,7 @@ package dev.dispatch.engine.console;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.cluster.WorkerFinder;
-import dev.dispatch.engine.cluster.protocol.RosterQuery.FindNames.Which;
+import dev.dispatch.engine.cluster.protocol.ShardQuery.FindNames.Which;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.query.Selection;
@@ -131,8 +131,8 @@ record ActionsController(KindLookup kinds) {
         String subject = kind.kind().name() + ": " + description;
         try {
             int changed = action.equals("terminate")
-                    ? kind.rosters().terminate(command, selection, now)
-                    : kind.rosters()
+                    ? kind.shards().terminate(command, selection, now)
+                    : kind.shards()
                             .change(
                                     selection,
                                     part -> new WorkerCommand.ControlWorkers(
@@ -200,7 +200,7 @@ record ActionsController(KindLookup kinds) {
                 "The body must have the strings name, revision and state");
         String name = WorkerName.requireUnchanged(body.get("name").stringValue());
         for (int attempt = 0; attempt < EDIT_ATTEMPTS; attempt++) {
-            WorkerSnapshot worker = kind.rosters().lookUp(name).worker();
+            WorkerSnapshot worker = kind.shards().lookUp(name).worker();
             if (worker == null) {
                 throw KindLookup.noWorker(name);
             }

@@ -7,7 +7,7 @@ import dev.dispatch.engine.member.CompactType;
 import dev.dispatch.engine.model.query.MessageSelection;
 import java.util.List;
 
-/** The Compact types of what only the console sends to rosters, and of the answers. */
+/** The Compact types of what only the console sends to shards, and of the answers. */
 public final class ConsoleTypes {
     private ConsoleTypes() {}
 

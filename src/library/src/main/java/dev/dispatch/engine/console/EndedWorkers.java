@@ -1,7 +1,7 @@
 package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.call.KindClient;
-import dev.dispatch.engine.cluster.protocol.RosterQuery;
+import dev.dispatch.engine.cluster.protocol.ShardQuery;
 import dev.dispatch.engine.model.query.Paging;
 import dev.dispatch.engine.model.query.Paging.Page;
 import dev.dispatch.engine.model.query.Search.Result;
@@ -14,7 +14,7 @@ import java.util.Set;
 
 /**
  * Lists the finished and terminated workers of a kind. The store has them for as long as {@code keep-ended} says. The
- * rosters have only the latest ones, including those that are not saved yet.
+ * shards have only the latest ones, including those that are not saved yet.
  *
  * <p>The list begins with the latest worker, and counts at most 10,000.
  */
@@ -27,13 +27,13 @@ record EndedWorkers(KindClient<?> client) {
                 - client.kind().settings().keepEnded().toMillis();
         return client.storeReader()
                 .map(store -> store.listEnded(client.kind().name(), selection, since, paging))
-                .orElseGet(() -> inRosters(selection, since, paging));
+                .orElseGet(() -> inShards(selection, since, paging));
     }
 
-    private Page inRosters(Selection selection, long since, Paging paging) {
+    private Page inShards(Selection selection, long since, Paging paging) {
         Set<String> names = new HashSet<>(); // as in a store, only the latest worker of each
         List<WorkerSnapshot> all =
-                client.query(client.keys(), new RosterQuery.FindRecentlyEnded(selection)).values().stream()
+                client.query(client.keys(), new ShardQuery.FindRecentlyEnded(selection)).values().stream()
                         .flatMap(Result::workers)
                         .filter(ended -> ended.endedAt() >= since)
                         .sorted(LATEST_FIRST)

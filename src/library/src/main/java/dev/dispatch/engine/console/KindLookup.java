@@ -19,7 +19,7 @@ import org.springframework.web.servlet.function.ServerRequest;
  *
  * @param all the kinds of all instances
  * @param hasBean whether this instance has the Worker bean of a kind
- * @param stranded the rosters of a kind whose owners lack its bean, each with the name of its owner
+ * @param stranded the shards of a kind whose owners lack its bean, each with the name of its owner
  * @param failedCalls the causes of the failed calls of a kind, from all instances
  */
 public record KindLookup(

@@ -1,11 +1,11 @@
 package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.call.KindClient;
-import dev.dispatch.engine.cluster.RosterClient;
-import dev.dispatch.engine.cluster.protocol.RosterQuery;
+import dev.dispatch.engine.cluster.ShardClient;
+import dev.dispatch.engine.cluster.protocol.ShardQuery;
 import dev.dispatch.engine.model.history.Activity;
 import dev.dispatch.engine.model.history.FailureGroup;
-import dev.dispatch.engine.model.history.RosterOverview;
+import dev.dispatch.engine.model.history.ShardOverview;
 import dev.dispatch.engine.model.mailbox.MailCount;
 import dev.dispatch.engine.settings.WorkerSettings;
 import java.time.Instant;
@@ -53,8 +53,8 @@ record KindsController(KindLookup kinds) {
     record RecentActivity(Instant until, List<Long> turns, List<Long> failures) {
         private static final int MINUTES = 15;
 
-        static RecentActivity of(Collection<RosterOverview> rosters, long now) {
-            List<Activity.Minute> hour = RosterOverview.minutes(rosters, now);
+        static RecentActivity of(Collection<ShardOverview> shards, long now) {
+            List<Activity.Minute> hour = ShardOverview.minutes(shards, now);
             List<Activity.Minute> last = hour.subList(hour.size() - MINUTES, hour.size());
             return new RecentActivity(
                     Instant.ofEpochMilli(now),
@@ -90,44 +90,44 @@ record KindsController(KindLookup kinds) {
 
     private KindResource count(KindClient<?> client) {
         long now = System.currentTimeMillis();
-        Map<Integer, RosterOverview> byKey = survey(client, now);
-        Collection<RosterOverview> rosters = byKey.values();
+        Map<Integer, ShardOverview> byKey = survey(client, now);
+        Collection<ShardOverview> shards = byKey.values();
         Map<Integer, String> stranded = kinds.stranded().apply(client.kind().name());
         WorkerSettings settings = client.kind().settings();
-        MailCount mail = rosters.stream().map(RosterOverview::mail).reduce(MailCount.NONE, MailCount::plus);
+        MailCount mail = shards.stream().map(ShardOverview::mail).reduce(MailCount.NONE, MailCount::plus);
         return new KindResource(
                 client.kind().name(),
-                rosters.stream().mapToLong(RosterOverview::workers).sum(),
-                rosters.stream().mapToLong(RosterOverview::failing).sum(),
-                rosters.stream().mapToLong(RosterOverview::paused).sum(),
+                shards.stream().mapToLong(ShardOverview::workers).sum(),
+                shards.stream().mapToLong(ShardOverview::failing).sum(),
+                shards.stream().mapToLong(ShardOverview::paused).sum(),
                 settings.timeout().toMillis(),
-                rosters.stream().mapToLong(RosterOverview::running).sum(),
+                shards.stream().mapToLong(ShardOverview::running).sum(),
                 client.kindPause().isPresent()
                         ? 0
-                        : rosters.stream().mapToLong(RosterOverview::overdue).sum(),
+                        : shards.stream().mapToLong(ShardOverview::overdue).sum(),
                 settings.keepEnded().toMillis(),
                 stranded.values().stream().distinct().sorted().toList(),
                 byKey.entrySet().stream()
-                        .filter(roster -> stranded.containsKey(roster.getKey()))
-                        .mapToLong(roster -> roster.getValue().workers())
+                        .filter(shard -> stranded.containsKey(shard.getKey()))
+                        .mapToLong(shard -> shard.getValue().workers())
                         .sum(),
-                rosters.stream().mapToLong(RosterOverview::gaveUp).sum(),
+                shards.stream().mapToLong(ShardOverview::gaveUp).sum(),
                 mail.waiting(),
                 mail.waiting() == 0 ? null : Instant.ofEpochMilli(mail.oldestSentAt()),
                 mail.deadLetters(),
                 client.kind().receives(),
                 client.kind().isRecurring(),
-                RecentActivity.of(rosters, now));
+                RecentActivity.of(shards, now));
     }
 
     ServerResponse find(ServerRequest request) {
         Http.parameters(request);
         long now = System.currentTimeMillis();
         KindClient<?> client = kinds.of(request);
-        Collection<RosterOverview> rosters = survey(client, now).values();
+        Collection<ShardOverview> shards = survey(client, now).values();
         return Http.json(new SurveyResource(
-                RosterOverview.minutes(rosters, now),
-                RosterOverview.causes(rosters).stream()
+                ShardOverview.minutes(shards, now),
+                ShardOverview.causes(shards).stream()
                         .map(SurveyResource.Cause::new)
                         .toList(),
                 kinds.failedCalls().apply(client.kind().name()).stream()
@@ -136,8 +136,8 @@ record KindsController(KindLookup kinds) {
                         .toList()));
     }
 
-    private static Map<Integer, RosterOverview> survey(KindClient<?> client, long now) {
-        RosterClient rosters = client.rosters();
-        return rosters.query(rosters.keys(), new RosterQuery.FindOverview(now));
+    private static Map<Integer, ShardOverview> survey(KindClient<?> client, long now) {
+        ShardClient shards = client.shards();
+        return shards.query(shards.keys(), new ShardQuery.FindOverview(now));
     }
 }

@@ -1,9 +1,9 @@
 package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.call.KindClient;
-import dev.dispatch.engine.cluster.RosterClient;
+import dev.dispatch.engine.cluster.ShardClient;
 import dev.dispatch.engine.cluster.protocol.MailCommand;
-import dev.dispatch.engine.cluster.protocol.RosterQuery;
+import dev.dispatch.engine.cluster.protocol.ShardQuery;
 import dev.dispatch.engine.console.MailQueries.Head;
 import dev.dispatch.engine.console.MailQueries.Latest;
 import dev.dispatch.engine.console.MailQueries.Recipient;
@@ -37,14 +37,14 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.Assert;
 
 /**
- * Reads and changes the messages of a kind across its rosters.
+ * Reads and changes the messages of a kind across its shards.
  *
- * @param storedBodies finds the bodies that rosters have left to the store
+ * @param storedBodies finds the bodies that shards have left to the store
  * @param batchSize how many messages one command may carry
- * @param only by roster, the ids of the messages that this client sees; null if it sees all
+ * @param only by shard, the ids of the messages that this client sees; null if it sees all
  */
 record MailClient(
-        RosterClient rosters,
+        ShardClient shards,
         Function<List<UUID>, Map<UUID, byte[]>> storedBodies,
         int batchSize,
         @Nullable Map<Integer, Set<UUID>> only) {
@@ -54,7 +54,7 @@ record MailClient(
 
     MailClient(KindClient<?> kind) {
         this(
-                kind.rosters(),
+                kind.shards(),
                 kind::storedBodies,
                 (int) Math.min(
                         MAX_BATCH_SIZE,
@@ -64,7 +64,7 @@ record MailClient(
 
     /**
      * Returns a client that sees only the dead letters whose JSON contains a text, or all if the text is null. A
-     * command cannot carry the text instead, because a roster lacks the JSON that has moved to the store.
+     * command cannot carry the text instead, because a shard lacks the JSON that has moved to the store.
      */
     static MailClient searching(KindClient<?> kind, MessageSelection selection, @Nullable String text) {
         MailClient all = new MailClient(kind);
@@ -76,14 +76,14 @@ record MailClient(
         Map<Integer, Set<UUID>> matches = new HashMap<>();
         BiConsumer<Integer, Set<UUID>> add =
                 (key, ids) -> matches.computeIfAbsent(key, _ -> new HashSet<>()).addAll(ids);
-        // The rosters first, because a body can move from there to the store meanwhile
+        // The shards first, because a body can move from there to the store meanwhile
         kind.query(kind.keys(), new MailQueries.SearchBodies(selection, search))
                 .forEach((key, ids) -> add.accept(key, ids.all()));
         kind.storeReader()
                 .ifPresent(store ->
                         store.searchDeadLetters(kind.kind().name(), search).forEach(add));
         matches.values().removeIf(Set::isEmpty); // a selection without ids has all messages
-        return new MailClient(all.rosters, all.storedBodies, all.batchSize, matches);
+        return new MailClient(all.shards, all.storedBodies, all.batchSize, matches);
     }
 
     /** {@code latestAt} is when the latest of all selected dead letters became one. */
@@ -147,21 +147,21 @@ record MailClient(
     Outcome retry(MessageSelection selection, Function<String, Optional<NewWorker>> initial, int limit) {
         int selected = 0;
         int retried = 0;
-        for (Map.Entry<Integer, Latest> roster : queryVisible(
+        for (Map.Entry<Integer, Latest> shard : queryVisible(
                         selection, part -> new MailQueries.FindRetriable(part, limit))
                 .entrySet()) {
-            List<UUID> ids = roster.getValue().keys().stream().map(SortKey::id).toList();
-            selected += roster.getValue().total();
+            List<UUID> ids = shard.getValue().keys().stream().map(SortKey::id).toList();
+            selected += shard.getValue().total();
             for (int from = 0; from < ids.size(); from += batchSize) {
                 Set<UUID> batch = Set.copyOf(ids.subList(from, Math.min(ids.size(), from + batchSize)));
-                retried += retryBatch(roster.getKey(), selection.withIds(batch), initial, limit);
+                retried += retryBatch(shard.getKey(), selection.withIds(batch), initial, limit);
             }
         }
         return new Outcome(retried, selected - retried);
     }
 
     private int retryBatch(int key, MessageSelection batch, Function<String, Optional<NewWorker>> initial, int limit) {
-        List<Envelope> letters = rosters.query(Set.of(key), new MailQueries.FindMessages(batch)).values().stream()
+        List<Envelope> letters = shards.query(Set.of(key), new MailQueries.FindMessages(batch)).values().stream()
                 .flatMap(part -> part.all().stream())
                 .sorted(MailOperations.BY_ARRIVAL)
                 .toList();
@@ -169,7 +169,7 @@ record MailClient(
                 .map(Envelope::message)
                 .filter(Message::hasBody)
                 .toList();
-        rosters.reserve(Math.max(
+        shards.reserve(Math.max(
                 0,
                 messages.stream()
                                 .mapToLong(each -> ArrayBytes.of(each.body().length))
@@ -177,30 +177,30 @@ record MailClient(
                         - letters.stream()
                                 .mapToLong(each -> ArrayBytes.of(each.message().body().length))
                                 .sum()));
-        List<NewWorker> created = rosters.query(Set.of(key), new MailQueries.FindRecipients(batch)).values().stream()
+        List<NewWorker> created = shards.query(Set.of(key), new MailQueries.FindRecipients(batch)).values().stream()
                 .flatMap(part -> part.all().stream())
                 .filter(each -> !each.hasWorker())
                 .flatMap(each -> initial.apply(each.name()).stream())
                 .toList();
-        created.forEach(worker -> rosters.reserve(worker.heapBytes()));
-        return rosters.change(Map.of(
+        created.forEach(worker -> shards.reserve(worker.heapBytes()));
+        return shards.change(Map.of(
                 key, new MailCommand.Retry(UUID.randomUUID(), messages, created, limit, System.currentTimeMillis())));
     }
 
     Outcome discard(MessageSelection selection) {
         Map<Integer, MailCommand> commands = new HashMap<>();
         int selected = 0;
-        for (Map.Entry<Integer, Recipients> roster : recipients(selection).entrySet()) {
-            List<Recipient> all = roster.getValue().all();
+        for (Map.Entry<Integer, Recipients> shard : recipients(selection).entrySet()) {
+            List<Recipient> all = shard.getValue().all();
             if (!all.isEmpty()) {
-                MessageSelection part = visiblePart(selection, roster.getKey())
+                MessageSelection part = visiblePart(selection, shard.getKey())
                         .withNames(all.stream().map(Recipient::name).toList());
                 commands.put(
-                        roster.getKey(), new MailCommand.Discard(UUID.randomUUID(), part, System.currentTimeMillis()));
+                        shard.getKey(), new MailCommand.Discard(UUID.randomUUID(), part, System.currentTimeMillis()));
                 selected += all.stream().mapToInt(Recipient::messages).sum();
             }
         }
-        int discarded = commands.isEmpty() ? 0 : rosters.change(commands);
+        int discarded = commands.isEmpty() ? 0 : shards.change(commands);
         return new Outcome(discarded, Math.max(0, selected - discarded));
     }
 
@@ -208,15 +208,15 @@ record MailClient(
         return queryVisible(selection, MailQueries.FindRecipients::new);
     }
 
-    /** Each roster gets only its own ids, so that the requests grow no faster than the matches. */
+    /** Each shard gets only its own ids, so that the requests grow no faster than the matches. */
     private <R> Map<Integer, R> queryVisible(
-            MessageSelection selection, Function<MessageSelection, RosterQuery<R>> query) {
+            MessageSelection selection, Function<MessageSelection, ShardQuery<R>> query) {
         if (only == null) {
             return query(selection, query.apply(selection));
         }
         Map<Integer, R> answers = new HashMap<>();
         only.keySet()
-                .forEach(key -> answers.putAll(rosters.query(Set.of(key), query.apply(visiblePart(selection, key)))));
+                .forEach(key -> answers.putAll(shards.query(Set.of(key), query.apply(visiblePart(selection, key)))));
         return answers;
     }
 
@@ -224,11 +224,11 @@ record MailClient(
         return only == null ? selection : selection.withIds(Objects.requireNonNull(only.get(key)));
     }
 
-    private <R> Map<Integer, R> query(MessageSelection selection, RosterQuery<R> query) {
+    private <R> Map<Integer, R> query(MessageSelection selection, ShardQuery<R> query) {
         NameFilter workers = selection.workers();
         Set<Integer> keys = !workers.isListed()
-                ? rosters.keys()
-                : workers.list().stream().map(rosters::key).collect(Collectors.toSet());
-        return keys.isEmpty() ? Map.of() : rosters.query(keys, query);
+                ? shards.keys()
+                : workers.list().stream().map(shards::key).collect(Collectors.toSet());
+        return keys.isEmpty() ? Map.of() : shards.query(keys, query);
     }
 }

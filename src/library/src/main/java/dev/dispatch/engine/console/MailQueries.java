@@ -1,8 +1,8 @@
 package dev.dispatch.engine.console;
 
-import dev.dispatch.engine.cluster.protocol.RosterQuery;
+import dev.dispatch.engine.cluster.protocol.ShardQuery;
 import dev.dispatch.engine.model.MailOperations;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.query.MessageSelection;
 import dev.dispatch.engine.model.query.SearchText;
@@ -19,23 +19,23 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What the console asks rosters about their messages. */
+/** What the console asks shards about their messages. */
 final class MailQueries {
     private MailQueries() {}
 
-    private static MailOperations mailOf(WorkerRoster roster) {
-        return roster.mailOperations();
+    private static MailOperations mailOf(Shard shard) {
+        return shard.mailOperations();
     }
 
     /** A part of a mailbox, with its worker at the same moment. {@code lastSentAt} covers the whole mailbox. */
     record Mailbox(@Nullable WorkerSnapshot worker, int total, long lastSentAt, List<Envelope> messages) {}
 
-    record FindMailbox(String name, int offset, int limit) implements RosterQuery<Mailbox> {
+    record FindMailbox(String name, int offset, int limit) implements ShardQuery<Mailbox> {
         @Override
-        public Mailbox run(WorkerRoster roster) {
-            Collection<Envelope> all = mailOf(roster).mailbox(name);
+        public Mailbox run(Shard shard) {
+            Collection<Envelope> all = mailOf(shard).mailbox(name);
             return new Mailbox(
-                    roster.find(name),
+                    shard.find(name),
                     all.size(),
                     all.stream().mapToLong(MessageSelection::timeOf).max().orElse(0),
                     all.stream().skip(offset).limit(limit).toList());
@@ -48,11 +48,11 @@ final class MailQueries {
     record Heads(List<Head> all) {}
 
     /** Leaves out the names without messages. */
-    record FindHeads(List<String> names) implements RosterQuery<Heads> {
+    record FindHeads(List<String> names) implements ShardQuery<Heads> {
         @Override
-        public Heads run(WorkerRoster roster) {
+        public Heads run(Shard shard) {
             return new Heads(names.stream()
-                    .map(mailOf(roster)::mailbox)
+                    .map(mailOf(shard)::mailbox)
                     .filter(mailbox -> !mailbox.isEmpty())
                     .map(mailbox ->
                             new Head(mailbox.size(), mailbox.iterator().next().withBody(new byte[0])))
@@ -75,11 +75,10 @@ final class MailQueries {
     record Latest(int total, List<SortKey> keys) {}
 
     /** Counts dead letters, and lists the latest ones without their bodies. */
-    record FindLatest(MessageSelection selection, int limit) implements RosterQuery<Latest> {
+    record FindLatest(MessageSelection selection, int limit) implements ShardQuery<Latest> {
         @Override
-        public Latest run(WorkerRoster roster) {
-            List<SortKey> all =
-                    mailOf(roster).select(selection).map(SortKey::of).toList();
+        public Latest run(Shard shard) {
+            List<SortKey> all = mailOf(shard).select(selection).map(SortKey::of).toList();
             return new Latest(
                     all.size(),
                     all.stream().sorted(SortKey.LATEST_FIRST).limit(limit).toList());
@@ -88,12 +87,12 @@ final class MailQueries {
 
     record Ids(Set<UUID> all) {}
 
-    /** Searches those bodies that the roster has not left to the store. */
-    record SearchBodies(MessageSelection selection, SearchText text) implements RosterQuery<Ids> {
+    /** Searches those bodies that the shard has not left to the store. */
+    record SearchBodies(MessageSelection selection, SearchText text) implements ShardQuery<Ids> {
         @Override
-        public Ids run(WorkerRoster roster) {
+        public Ids run(Shard shard) {
             Predicate<byte[]> matches = text.jsonMatcher();
-            return new Ids(mailOf(roster)
+            return new Ids(mailOf(shard)
                     .select(selection)
                     .filter(each -> matches.test(each.message().body()))
                     .map(Envelope::id)
@@ -103,10 +102,10 @@ final class MailQueries {
 
     record Messages(List<Envelope> all) {}
 
-    record FindMessages(MessageSelection selection) implements RosterQuery<Messages> {
+    record FindMessages(MessageSelection selection) implements ShardQuery<Messages> {
         @Override
-        public Messages run(WorkerRoster roster) {
-            return new Messages(mailOf(roster).select(selection).toList());
+        public Messages run(Shard shard) {
+            return new Messages(mailOf(shard).select(selection).toList());
         }
     }
 
@@ -114,10 +113,10 @@ final class MailQueries {
      * Lists the selected messages in the order of their arrival, without their bodies. Leaves out the dead letters that
      * exceed a mailbox.
      */
-    record FindRetriable(MessageSelection selection, int limit) implements RosterQuery<Latest> {
+    record FindRetriable(MessageSelection selection, int limit) implements ShardQuery<Latest> {
         @Override
-        public Latest run(WorkerRoster roster) {
-            List<Envelope> all = mailOf(roster)
+        public Latest run(Shard shard) {
+            List<Envelope> all = mailOf(shard)
                     .select(selection)
                     .sorted(MailOperations.BY_ARRIVAL)
                     .toList();
@@ -125,7 +124,7 @@ final class MailQueries {
             List<SortKey> fitting = new ArrayList<>();
             for (Envelope each : all) {
                 if (!each.isDead()
-                        || mailOf(roster).mailbox(each.name()).size() + added.merge(each.name(), 1, Integer::sum)
+                        || mailOf(shard).mailbox(each.name()).size() + added.merge(each.name(), 1, Integer::sum)
                                 <= limit) {
                     fitting.add(SortKey.of(each));
                 }
@@ -139,15 +138,15 @@ final class MailQueries {
 
     record Recipients(List<Recipient> all) {}
 
-    record FindRecipients(MessageSelection selection) implements RosterQuery<Recipients> {
+    record FindRecipients(MessageSelection selection) implements ShardQuery<Recipients> {
         @Override
-        public Recipients run(WorkerRoster roster) {
-            return new Recipients(mailOf(roster)
+        public Recipients run(Shard shard) {
+            return new Recipients(mailOf(shard)
                     .select(selection)
                     .collect(Collectors.toMap(Envelope::name, each -> 1, Integer::sum))
                     .entrySet()
                     .stream()
-                    .map(each -> new Recipient(each.getKey(), each.getValue(), roster.find(each.getKey()) != null))
+                    .map(each -> new Recipient(each.getKey(), each.getValue(), shard.find(each.getKey()) != null))
                     .toList());
         }
     }

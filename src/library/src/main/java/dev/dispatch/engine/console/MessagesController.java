@@ -20,7 +20,7 @@ import org.springframework.web.servlet.function.ServerResponse;
 
 /** The API that lists the mailbox of a worker, and the dead letters of a worker or a kind. */
 record MessagesController(KindLookup kinds) {
-    /** Each roster sends the sort keys of all pages up to the requested one, so the depth has a limit. */
+    /** Each shard sends the sort keys of all pages up to the requested one, so the depth has a limit. */
     private static final int MAX_DEAD_LETTERS = 10_000;
 
     /**
@@ -36,8 +36,8 @@ record MessagesController(KindLookup kinds) {
         Map<String, String> parameters = KindLookup.withName(request, "page", "size");
         Paging page = QueryParameters.paging(parameters);
         String name = WorkerName.requireUnchanged(Objects.requireNonNull(parameters.get("name")));
-        int key = kind.rosters().key(name);
-        MailQueries.Mailbox mailbox = kind.rosters()
+        int key = kind.shards().key(name);
+        MailQueries.Mailbox mailbox = kind.shards()
                 .query(Set.of(key), new MailQueries.FindMailbox(name, page.offset(), page.size()))
                 .get(key);
         if (mailbox == null || mailbox.worker() == null) {

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEventPublisher;
 
 /**
- * Moves this instance between the two roles of a Hazelcast member. A data member holds rosters. A lite member holds
+ * Moves this instance between the two roles of a Hazelcast member. A data member holds shards. A lite member holds
  * none, but can call those of the others.
  *
  * <p>A drain demotes the instance to a lite member, and a resume promotes it again. A drained instance does not resume
@@ -94,7 +94,7 @@ public class Drain {
         thread.execute(this::step);
     }
 
-    /** Keeps a lite member from taking rosters, because it will take no turns. */
+    /** Keeps a lite member from taking shards, because it will take no turns. */
     void forbidPromotion() {
         isPromotionForbidden = true;
     }

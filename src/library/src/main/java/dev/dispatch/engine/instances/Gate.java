@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>The instance has a {@link Permit}. Reads and saves need only this condition.
  *   <li>At least {@code dispatch.cluster.minimum-instances} instances hold data.
- *   <li>The instance is not merging its rosters into the cluster after a split.
+ *   <li>The instance is not merging its shards into the cluster after a split.
  * </ol>
  *
  * <p>With a member list, a freeze of the process ends the permit. Without one, a freeze {@linkplain #isSuspended
@@ -71,7 +71,7 @@ public class Gate {
 
     /**
      * Sets the check behind {@link #isSuspended}. No constructor can do that, because the {@link FreezeDetector} asks
-     * the other instances through the rosters, and the rosters need this gate.
+     * the other instances through the shards, and the shards need this gate.
      */
     public void setFreezeCheck(BooleanSupplier isSuspended) {
         this.freezeCheck = isSuspended;
@@ -82,7 +82,7 @@ public class Gate {
         merges = Stream.concat(Stream.of(merges), Stream.of(progress)).toArray(MergeProgress[]::new);
     }
 
-    /** Whether this instance may change rosters now. */
+    /** Whether this instance may change shards now. */
     public boolean isOpen() {
         return hasEnoughInstances() && permit().isGranted() && !isMerging();
     }

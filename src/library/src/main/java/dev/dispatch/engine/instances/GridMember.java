@@ -116,8 +116,8 @@ public final class GridMember implements AutoCloseable {
     }
 
     /**
-     * Asks for this instance's share of the rosters, and tells the others about it. The loops that take turns must run
-     * by now, or the turns of arriving rosters would be late.
+     * Asks for this instance's share of the shards, and tells the others about it. The loops that take turns must run
+     * by now, or the turns of arriving shards would be late.
      */
     public void join() {
         ProcessShutdown.refuseStartIfInProgress();

@@ -12,12 +12,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Gives the rosters of a stopping instance to the instances that stay. The shutdown of the member would migrate them
+ * Gives the shards of a stopping instance to the instances that stay. The shutdown of the member would migrate them
  * too, but only after the turns have ended. So the instance {@linkplain Drain drains} first.
  */
 public class Handover {
 
-    /** Instances that begin to stop within this time notice each other, so they do not take each other's rosters. */
+    /** Instances that begin to stop within this time notice each other, so they do not take each other's shards. */
     private static final Duration STEP = Duration.ofMillis(200);
 
     /** How long the last active instance waits for a drained one to resume. */
@@ -73,13 +73,13 @@ public class Handover {
 
     /**
      * Whether the share of each staying instance at most doubles. When a whole cluster stops, some instances get their
-     * signal late. All rosters together could overflow their heaps before the last save.
+     * signal late. All shards together could overflow their heaps before the last save.
      */
     static boolean areEnough(long staying, int dataMembers, int backups) {
         return 2 * Math.max(staying, backups + 1L) >= dataMembers;
     }
 
-    /** Whether rosters are moving from this instance to one that stays. */
+    /** Whether shards are moving from this instance to one that stays. */
     public boolean isInProgress() {
         return drain.isRequested() && drain.holdsData() && hasActiveSuccessor();
     }
@@ -93,7 +93,7 @@ public class Handover {
     }
 
     /**
-     * Runs {@code wait}, and returns its result. If that takes long and this instance still has its rosters, it drains
+     * Runs {@code wait}, and returns its result. If that takes long and this instance still has its shards, it drains
      * meanwhile, as soon as enough others are active.
      */
     public boolean drainWhile(BooleanSupplier wait) {
@@ -113,7 +113,7 @@ public class Handover {
 
     /**
      * Announces that this instance stops, unless it is drained or draining. Such an instance announces its stop only
-     * after its last save. That save needs the rosters of the others, and the last active instance {@linkplain #leave
+     * after its last save. That save needs the shards of the others, and the last active instance {@linkplain #leave
      * waits} for the announcement.
      */
     void announceStop() {

@@ -41,7 +41,7 @@ public class Instances {
     /** The latest status of each instance, by its id. */
     final Map<UUID, Instance> statuses = new ConcurrentHashMap<>();
 
-    /** A cache of what each call and each exchange needs to know about the members. */
+    /** A cache of what each call and each poll needs to know about the members. */
     private record View(Set<Member> members, Set<UUID> ids, Set<UUID> processes, long dataMembers) {}
 
     private volatile View view = new View(Set.of(), Set.of(), Set.of(), 0);

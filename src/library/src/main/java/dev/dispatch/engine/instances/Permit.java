@@ -6,7 +6,7 @@ package dev.dispatch.engine.instances;
  *
  * @param epoch the epoch of the member list, which each save checks; 0 without a list, or if the permit is not granted
  * @param since the epoch since which the permit has been granted. It rises with each loss of a listed instance, but not
- *     with a join. This instance uses only rosters that were compared with the store in this epoch or a later one
+ *     with a join. This instance uses only shards that were compared with the store in this epoch or a later one
  * @param reason why the permit is not granted, and the remedy; empty if it is granted
  */
 public record Permit(State state, long epoch, long since, String reason) {

@@ -2,23 +2,23 @@ package dev.dispatch.engine.lifecycle;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.engine.cluster.protocol.ExchangeOperation;
-import dev.dispatch.engine.cluster.protocol.ExchangeTurns;
-import dev.dispatch.engine.cluster.protocol.RosterQuery;
+import dev.dispatch.engine.cluster.protocol.PollOperation;
+import dev.dispatch.engine.cluster.protocol.PollTurns;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
+import dev.dispatch.engine.cluster.protocol.ShardQuery;
 import dev.dispatch.engine.member.CompactType;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.roster.Sender;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.Exchange;
-import dev.dispatch.engine.model.value.Exchange.Request.Option;
 import dev.dispatch.engine.model.value.LoadCause;
-import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.Poll;
+import dev.dispatch.engine.model.value.Poll.Request.Option;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.settings.WorkerSettings;
@@ -39,10 +39,10 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Warms up a new instance before rosters move to it. Otherwise their first turns would wait while hundreds of classes
+ * Warms up a new instance before shards move to it. Otherwise their first turns would wait while hundreds of classes
  * load, most of them on a partition thread.
  *
- * <p>It takes one made-up worker through its life, in a roster that belongs to no map. So it runs no code of the
+ * <p>It takes one made-up worker through its life, in a shard that belongs to no map. So it runs no code of the
  * application, and changes neither the cluster nor the store.
  */
 public final class Rehearsal {
@@ -54,28 +54,28 @@ public final class Rehearsal {
     private final HazelcastInstance member;
     private final InstantSource clock;
     private final UUID process = UUID.randomUUID();
-    private final Map.Entry<Integer, WorkerRoster> entry;
+    private final Map.Entry<Integer, Shard> entry;
     private long nextToken = 1;
 
     public Rehearsal(HazelcastInstance member, InstantSource clock) {
         this.member = member;
         this.clock = clock;
-        WorkerRoster roster = WorkerRoster.stored(Mark.NONE, 1);
-        roster.finishLoad(LoadCause.START, clock.millis());
-        this.entry = new AbstractMap.SimpleEntry<>(0, roster);
+        Shard shard = Shard.stored(ShardVersion.NONE, 1);
+        shard.finishLoad(LoadCause.START, clock.millis());
+        this.entry = new AbstractMap.SimpleEntry<>(0, shard);
     }
 
     /** Returns what a store would get in the end: the finished worker. */
-    public RosterCheckpoint run() {
+    public ShardCheckpoint run() {
         WorkerKind<State> kind = kindThatFinishes();
         save();
         enlistByOutbox();
-        List<InlineTurn> turns = InlineTurn.runAll(kind, exchange(List.of()).due(), Set.of(), clock);
+        List<InlineTurn> turns = InlineTurn.runAll(kind, poll(List.of()).due(), Set.of(), clock);
         migrate();
-        exchange(turns.stream().map(InlineTurn::result).toList());
+        poll(turns.stream().map(InlineTurn::result).toList());
         submit(new SaveCommand.MeasureHeap());
         submit(new SaveCommand.QueueDeferredChanges());
-        submit(new RosterQuery.Sweep(process));
+        submit(new ShardQuery.Sweep(process));
         migrate();
         return save();
     }
@@ -96,19 +96,18 @@ public final class Rehearsal {
         NewWorker worker = new NewWorker(NAME, state, Deadline.planned(now, 0));
         OutboxReceipt receipt = new OutboxReceipt(NAME, 1, now);
         PendingRow row =
-                new PendingRow(new RosterId(NAME, 0), receipt, "ENLIST", worker, null, now, false, false, false);
+                new PendingRow(new ShardId(NAME, 0), receipt, "ENLIST", worker, null, now, false, false, false);
         ApplyOutbox.Change change = new ApplyOutbox.Change(row, null, ApplyOutbox.Verdict.READY, null, KeyCheck.NONE);
-        Mark stored = submit(new RosterQuery.IfCompared<>(EPOCH, new RosterQuery.FindStoredMark()));
+        ShardVersion stored = submit(new ShardQuery.IfCompared<>(EPOCH, new ShardQuery.FindStoredVersion()));
         submit(new ApplyOutbox(stored, List.of(change), 1, now, now));
     }
 
-    private Exchange.Answer exchange(List<TurnResult> results) {
-        Exchange.Request oneTurn = Exchange.Request.of(Set.of(process), 1, Option.AWAITS_COMMANDS);
+    private Poll.Answer poll(List<TurnResult> results) {
+        Poll.Request oneTurn = Poll.Request.of(Set.of(process), 1, Option.AWAITS_COMMANDS);
         Sender here = new Sender(process, clock.instant());
-        Exchange exchange =
-                new Exchange(here, process, "", oneTurn, nextToken, TurnResults.of(results), new long[0], EPOCH);
+        Poll poll = new Poll(here, process, "", oneTurn, nextToken, TurnResults.of(results), new long[0], EPOCH);
         nextToken += oneTurn.limit() + 1;
-        var operation = new ExchangeOperation(copy(new ExchangeTurns(exchange, false)), null);
+        var operation = new PollOperation(copy(new PollTurns(poll, false)), null);
         return operation.answer(operation.process(entry));
     }
 
@@ -116,14 +115,14 @@ public final class Rehearsal {
         entry.setValue(copy(entry.getValue()));
     }
 
-    private RosterCheckpoint save() {
-        RosterCheckpoint checkpoint = submit(new SaveCommand.TakeCheckpoint(List.of()));
+    private ShardCheckpoint save() {
+        ShardCheckpoint checkpoint = submit(new SaveCommand.TakeCheckpoint(List.of()));
         submit(new SaveCommand.Compare(checkpoint.from(), checkpoint.to(), EPOCH));
         return checkpoint;
     }
 
     /** Serializes the command and its answer, as between two instances. */
-    private <R> R submit(EntryProcessor<Integer, WorkerRoster, ? extends @Nullable R> command) {
+    private <R> R submit(EntryProcessor<Integer, Shard, ? extends @Nullable R> command) {
         return copy(Objects.requireNonNull(copy(command).process(entry)));
     }
 

@@ -1,9 +1,9 @@
 package dev.dispatch.engine.lifecycle;
 
 import dev.dispatch.engine.beans.WorkerEventPublisher;
-import dev.dispatch.engine.model.value.RosterEvents;
+import dev.dispatch.engine.model.value.ShardEvents;
 import dev.dispatch.engine.time.Daemons;
-import dev.dispatch.engine.turn.observation.RosterEventListener;
+import dev.dispatch.engine.turn.observation.ShardEventListener;
 import dev.dispatch.worker.InstanceChangedEvent;
 import dev.dispatch.worker.Workers;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -20,7 +20,7 @@ import org.springframework.util.ErrorHandler;
  * Publishes the events of workers and instances in order on a thread of its own, so that no listener holds up a turn.
  * The queue is bounded, and the thread exists only while there are events. Thread-safe.
  */
-public final class WorkerEvents implements RosterEventListener, AutoCloseable {
+public final class WorkerEvents implements ShardEventListener, AutoCloseable {
     static final int CAPACITY = 50_000;
 
     private static final int IDLE_SECONDS = 30;
@@ -46,8 +46,8 @@ public final class WorkerEvents implements RosterEventListener, AutoCloseable {
     }
 
     @Override
-    public void on(String kind, int roster, RosterEvents events) {
-        publisher.on(kind, roster, events);
+    public void on(String kind, int shard, ShardEvents events) {
+        publisher.on(kind, shard, events);
     }
 
     public void publish(InstanceChangedEvent event) {

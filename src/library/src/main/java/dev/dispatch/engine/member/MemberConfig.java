@@ -147,7 +147,7 @@ public final class MemberConfig {
     private static void configureMigrations(Config config) {
         // A migration to a member that is out of reach blocks the other migrations for 300 s by default
         config.setProperty("hazelcast.partition.migration.timeout", "10");
-        // A roster takes no turns while it is copied, and copies slow each other down. The default is 10
+        // A shard takes no turns while it is copied, and copies slow each other down. The default is 10
         config.setProperty("hazelcast.partition.max.parallel.migrations", "2");
         // Repairs of backups that have missed a change; otherwise the limit above would apply
         config.setProperty("hazelcast.partition.max.parallel.replications", "10");

@@ -140,7 +140,7 @@ public final class RecordCodec<T extends Record> {
                 : new Field(name, accessor, format(component.getGenericType()));
     }
 
-    /** An id has two fields. The name of the second is built only once, because each exchange has several ids. */
+    /** An id has two fields. The name of the second is built only once, because each poll has several ids. */
     private static Format<Object> id(String low) {
         return new Format<>(
                 new UUID(0, 0), (in, high) -> new UUID(in.readInt64(high), in.readInt64(low)), (out, high, id) -> {

@@ -4,7 +4,7 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.MailChange;
 import dev.dispatch.engine.model.memory.UnsavedMail;
 import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.Objects;
@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the changes of workers in the {@link SaveLog}, if the roster has a store. Every change moves the mark. This
+ * Records the changes of workers in the {@link SaveLog}, if the shard has a store. Every change moves the version. This
  * class decides whether a change is also queued for the next save, or deferred because its worker takes turns often.
  */
 final class ChangeTracker {
@@ -39,7 +39,7 @@ final class ChangeTracker {
         this.log = log;
     }
 
-    /** Must only be called if the roster has a store. */
+    /** Must only be called if the shard has a store. */
     SaveLog log() {
         return Objects.requireNonNull(log);
     }
@@ -169,7 +169,7 @@ final class ChangeTracker {
     /** Null unless the store lacks the arrival of this message. */
     UnsavedMail.@Nullable Change unsavedArrival(Envelope envelope) {
         UnsavedMail.Change change = log == null ? null : log.mail().find(envelope.identity());
-        return change != null && change.arrival() > log().storedMark().number() ? change : null;
+        return change != null && change.arrival() > log().storedVersion().number() ? change : null;
     }
 
     /** Whether this replica was found to have all that the store has. True without a store. */
@@ -197,8 +197,9 @@ final class ChangeTracker {
     }
 
     private long fingerprint(int slot) {
-        return Mark.mix(
-                Mark.mix(workers.entry(slot).fingerprint(), workers.nextTurnAt[slot]), workers.name[slot].hashCode());
+        return ShardVersion.mix(
+                ShardVersion.mix(workers.entry(slot).fingerprint(), workers.nextTurnAt[slot]),
+                workers.name[slot].hashCode());
     }
 
     /** The number of the save period at some time. Each worker has its own offset, which spreads the writes evenly. */

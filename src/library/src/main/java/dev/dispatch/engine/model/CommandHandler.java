@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Executes the commands by which an application changes its workers: enlist, update, run, pause, resume, terminate and
  * erase. It decides whether a command applies to a worker, and {@link WorkerLifecycle} then makes the change.
  *
- * <p>A caller that gets no answer sends its command again, with the same id. So the roster remembers its answer to each
+ * <p>A caller that gets no answer sends its command again, with the same id. So the shard remembers its answer to each
  * id for some time, and a duplicate gets that answer and changes nothing.
  *
  * <p>An update competes with the turns of its worker, because both replace the state. This class lets them give way to
@@ -64,9 +64,9 @@ public final class CommandHandler {
     private final WorkerLifecycle lifecycle;
     private final ChangeTracker changes;
     private final RunningAttempts attempts;
-    private final ExchangeHandler exchanges;
-    private final RosterMail mail;
-    private final RosterStatistics statistics;
+    private final PollHandler polls;
+    private final ShardMail mail;
+    private final ShardStatistics statistics;
     private final TurnLoopNotifier turnLoop;
 
     CommandHandler(
@@ -75,16 +75,16 @@ public final class CommandHandler {
             WorkerLifecycle lifecycle,
             ChangeTracker changes,
             RunningAttempts attempts,
-            ExchangeHandler exchanges,
-            RosterMail mail,
-            RosterStatistics statistics,
+            PollHandler polls,
+            ShardMail mail,
+            ShardStatistics statistics,
             TurnLoopNotifier turnLoop) {
         this.population = population;
         this.workers = workers;
         this.lifecycle = lifecycle;
         this.changes = changes;
         this.attempts = attempts;
-        this.exchanges = exchanges;
+        this.polls = polls;
         this.mail = mail;
         this.statistics = statistics;
         this.turnLoop = turnLoop;
@@ -180,7 +180,7 @@ public final class CommandHandler {
             }
             return UpdateResult.OUTDATED;
         }
-        if (exchanges.wasBlockedByCommand(name, now, YIELD_MILLIS)) {
+        if (polls.wasBlockedByCommand(name, now, YIELD_MILLIS)) {
             // The turn comes first, or it would wait for one save after the other
             return remember(command, UpdateResult.OUTDATED);
         }
@@ -211,7 +211,7 @@ public final class CommandHandler {
             return earlierAnswer;
         }
         int changed = 0;
-        for (int slot : new RosterSearch(workers, selection).slots()) {
+        for (int slot : new ShardSearch(workers, selection).slots()) {
             WorkerEntry entry = workers.entry(slot);
             if ((action == Control.RUN && !Event.RUN_NOW.isAllowedFor(entry))
                     || (action == Control.RETRY && !isRetriable(slot, entry))) {
@@ -246,7 +246,7 @@ public final class CommandHandler {
     private void resume(int slot, WorkerEntry entry, long now) {
         lifecycle.resume(slot, entry, now);
         if (workers.firstMessage(slot) != null) {
-            turnLoop.askForExchange(); // its answer tells the turn loop whether a caller waits
+            turnLoop.askForPoll(); // its answer tells the turn loop whether a caller waits
         }
     }
 
@@ -267,7 +267,7 @@ public final class CommandHandler {
     }
 
     /**
-     * Terminates one worker of a command that the roster has deduplicated. Its waiting messages become dead letters. If
+     * Terminates one worker of a command that the shard has deduplicated. Its waiting messages become dead letters. If
      * it is running, its name stays blocked until that attempt is over.
      */
     void terminate(int slot, long now) {
@@ -278,11 +278,11 @@ public final class CommandHandler {
             attempts.addOrphan(name, entry.attempt());
         }
         lifecycle.terminate(slot, entry, now);
-        mail.giveUpAll(name, RosterMail.TERMINATED, now);
+        mail.giveUpAll(name, ShardMail.TERMINATED, now);
     }
 
     /**
-     * Terminates the listed workers if they live, and drops all that the roster has of their names. Only the tombstones
+     * Terminates the listed workers if they live, and drops all that the shard has of their names. Only the tombstones
      * stay, which have hashes of the names. Returns the number of these names.
      *
      * @param spared of these names, only the selected ones among their earlier workers go
@@ -294,7 +294,7 @@ public final class CommandHandler {
         Set<String> names = new LinkedHashSet<>(listed.names().list());
         spared.forEach(names::remove);
         mail.erase(kind, names, now); // first, so that no message becomes a dead letter
-        new RosterSearch(workers, Selection.ALL.named(names)).slots().forEach(slot -> terminate(slot, now));
+        new ShardSearch(workers, Selection.ALL.named(names)).slots().forEach(slot -> terminate(slot, now));
         statistics.forgetEnds(listed.endedMatcher().or(ended -> names.contains(ended.name())));
         names.forEach(changes::erased);
         return names.size();

@@ -21,14 +21,14 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The workers of a {@link WorkerRoster} in memory, with indexes of their deadlines and of the running ones. The columns
- * are arrays, not those of the database. A worker's index in these arrays is its <em>slot</em>. Slots have no gaps, so
- * a removal changes the slot of another worker. {@link WorkerEntry} says how to add a field.
+ * The workers of a {@link Shard} in memory, with indexes of their deadlines and of the running ones. The columns are
+ * arrays, not those of the database. A worker's index in these arrays is its <em>slot</em>. Slots have no gaps, so a
+ * removal changes the slot of another worker. {@link WorkerEntry} says how to add a field.
  */
 final class EntryColumns {
     private static final int MIN_LENGTH = 8;
 
-    /** Up to this size, a roster keeps detailed histories. Its kind then has some 10,000 workers. */
+    /** Up to this size, a shard keeps detailed histories. Its kind then has some 10,000 workers. */
     private static final int MAX_DETAILED = 200;
 
     private static final int MAX_EARLIER_LINES = 2_000;
@@ -225,7 +225,7 @@ final class EntryColumns {
         return entries.earlierLines();
     }
 
-    /** Bounds the histories of a roster to some 100 kB, besides the last lines of each worker. */
+    /** Bounds the histories of a shard to some 100 kB, besides the last lines of each worker. */
     History.Detail historyDetail() {
         if (size() <= MAX_DETAILED) {
             return History.Detail.ALL;
@@ -323,7 +323,7 @@ final class EntryColumns {
     }
 
     /** Fills these empty columns. They take over the arrays of the snapshot. */
-    void restore(RosterSnapshot snapshot) {
+    void restore(ShardSnapshot snapshot) {
         name = snapshot.names();
         turns = snapshot.turns();
         nextTurnAt = snapshot.nextTurnAt();

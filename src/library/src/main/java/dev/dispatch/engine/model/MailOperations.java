@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What an operator can see of the messages of a roster, and do with them. Callers must deduplicate their commands. */
+/** What an operator can see of the messages of a shard, and do with them. Callers must deduplicate their commands. */
 public final class MailOperations {
 
     /** Positions can be equal after a merge. */
@@ -27,11 +27,11 @@ public final class MailOperations {
 
     private final EntryColumns workers;
     private final Mailboxes mailboxes;
-    private final RosterMail mail;
+    private final ShardMail mail;
     private final ChangeTracker changes;
     private final TurnLoopNotifier turnLoop;
 
-    MailOperations(EntryColumns workers, RosterMail mail, ChangeTracker changes, TurnLoopNotifier turnLoop) {
+    MailOperations(EntryColumns workers, ShardMail mail, ChangeTracker changes, TurnLoopNotifier turnLoop) {
         this.workers = workers;
         this.mailboxes = workers.mailboxes;
         this.mail = mail;
@@ -74,8 +74,8 @@ public final class MailOperations {
 
     /**
      * Moves a dead letter to the end of its mailbox, or makes the retry of a first message due now. Returns false if
-     * there is no such message, or if {@link RosterMail#send} would refuse it. The caller brings the body, which the
-     * roster may have left to the store.
+     * there is no such message, or if {@link ShardMail#send} would refuse it. The caller brings the body, which the
+     * shard may have left to the store.
      */
     public boolean retry(Message message, @Nullable NewWorker initial, int limit, long now) {
         String name = message.name();
@@ -87,7 +87,7 @@ public final class MailOperations {
             mail.replaceFirst(envelope.postponed(envelope.failure(), Math.min(envelope.dueAt(), now)));
             return true;
         }
-        if (!envelope.isDead() || mail.check(name, initial, limit) != RosterMail.SendResult.ACCEPTED) {
+        if (!envelope.isDead() || mail.check(name, initial, limit) != ShardMail.SendResult.ACCEPTED) {
             return false;
         }
         mailboxes.remove(envelope);

@@ -4,12 +4,12 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.roster.NameIndex;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
 import dev.dispatch.engine.model.value.Cutoff;
-import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import java.util.function.BooleanSupplier;
 
-/** Applies each row of the outbox to a roster once, and keeps a worker's next turn from overtaking its waiting rows. */
+/** Applies each row of the outbox to a shard once, and keeps a worker's next turn from overtaking its waiting rows. */
 public final class OutboxHandler {
     /** The longest time for which a turn waits for rows of the outbox, such as while the database is away. */
     private static final long TIMEOUT_MILLIS = 60_000;
@@ -22,7 +22,7 @@ public final class OutboxHandler {
     private final ChangeTracker changes;
     private final TurnLoopNotifier turnLoop;
 
-    /** When the roster was loaded after a kill, which may have lost unsaved turns; 0 if it was not. */
+    /** When the shard was loaded after a kill, which may have lost unsaved turns; 0 if it was not. */
     long recoveredAt;
 
     OutboxHandler(EntryColumns workers, WorkerLifecycle lifecycle, ChangeTracker changes, TurnLoopNotifier turnLoop) {
@@ -58,22 +58,22 @@ public final class OutboxHandler {
     /**
      * Applies a row of the outbox at most once. Returns true if the row is applied now or was applied before.
      *
-     * @param from the {@linkplain SaveLog#storedMark stored mark} before the row was read. If the mark has moved, the
-     *     row is refused, because that save may have deleted the row and its receipt
+     * @param from the {@linkplain SaveLog#storedVersion stored version} before the row was read. If the version has
+     *     moved, the row is refused, because that save may have deleted the row and its receipt
      * @param change applies the row, or returns false if the row must wait
      * @param isFollowed whether the outbox has a later row of this name, for which the next turn must wait
      * @param holdsWhileWaiting false for a row that waits for a turn of its worker, or for room that a turn may make
      */
     public boolean apply(
             OutboxReceipt row,
-            Mark from,
+            ShardVersion from,
             BooleanSupplier change,
             boolean isFollowed,
             boolean holdsWhileWaiting,
             long now) {
         SaveLog log = changes.log();
         // The save of an erasure deletes all rows of its name. Until then, none of them may bring the worker back
-        if (!log.storedMark().equals(from) || log.isErasing(row.name())) {
+        if (!log.storedVersion().equals(from) || log.isErasing(row.name())) {
             return false;
         }
         boolean wasApplied = log.hasReceipt(row);
@@ -107,7 +107,7 @@ public final class OutboxHandler {
      * terminate it.
      */
     public void holdAfterLoad(String name) {
-        hold(name, TurnHolds.UNTIL_FIRST_EXCHANGE);
+        hold(name, TurnHolds.UNTIL_FIRST_POLL);
     }
 
     /**
@@ -117,7 +117,7 @@ public final class OutboxHandler {
     void startTimeouts(long now) {
         for (int slot = 0; slot < workers.size(); slot++) {
             WorkerEntry entry = workers.entryIfUnpacked(slot);
-            if (entry != null && entry.holds().outbox() == TurnHolds.UNTIL_FIRST_EXCHANGE) {
+            if (entry != null && entry.holds().outbox() == TurnHolds.UNTIL_FIRST_POLL) {
                 hold(workers.name[slot], now + TIMEOUT_MILLIS);
             }
         }

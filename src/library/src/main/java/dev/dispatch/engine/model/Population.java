@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds the workers of a roster, and removes them. It keeps the tombstones of those that have ended, and the answers to
+ * Adds the workers of a shard, and removes them. It keeps the tombstones of those that have ended, and the answers to
  * recent commands, so that neither a merge nor a retry brings a worker back.
  */
 final class Population {
@@ -21,10 +21,10 @@ final class Population {
 
     private final EntryColumns workers;
     private final ChangeTracker changes;
-    private final RosterStatistics statistics;
+    private final ShardStatistics statistics;
     private Consumer<WorkerSnapshot> endListener = ended -> {};
 
-    Population(EntryColumns workers, ChangeTracker changes, RosterStatistics statistics) {
+    Population(EntryColumns workers, ChangeTracker changes, ShardStatistics statistics) {
         this.workers = workers;
         this.changes = changes;
         this.statistics = statistics;

@@ -3,10 +3,10 @@ package dev.dispatch.engine.model;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.roster.NameIndex;
 import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.Exchange;
-import dev.dispatch.engine.model.value.Exchange.Request;
 import dev.dispatch.engine.model.value.LoadCause;
-import dev.dispatch.engine.model.value.RosterEvents;
+import dev.dispatch.engine.model.value.Poll;
+import dev.dispatch.engine.model.value.Poll.Request;
+import dev.dispatch.engine.model.value.ShardEvents;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Attempt;
@@ -22,9 +22,8 @@ import java.util.UUID;
 import java.util.function.BinaryOperator;
 
 /**
- * Decides how each attempt that a roster has handed out ends. Every exchange brings results, and the tokens that its
- * sender still runs. That of the owner also lists the living processes. From these, an attempt ends in one of three
- * ways:
+ * Decides how each attempt that a shard has handed out ends. Every poll brings results, and the tokens that its sender
+ * still runs. That of the owner also lists the living processes. From these, an attempt ends in one of three ways:
  *
  * <ul>
  *   <li>Its result arrives. It counts only if it has the token of the worker's present attempt.
@@ -37,13 +36,13 @@ import java.util.function.BinaryOperator;
 final class RunningAttempts {
     private final EntryColumns workers;
     private final WorkerLifecycle lifecycle;
-    private final RosterMail mail;
-    private final RosterStatistics statistics;
+    private final ShardMail mail;
+    private final ShardStatistics statistics;
     private final TurnLoopNotifier turnLoop;
 
     /**
-     * The processes that have announced a graceful stop by {@link Exchange#isStopping}. Their loss is not a crash, even
-     * if they are killed during that stop.
+     * The processes that have announced a graceful stop by {@link Poll#isStopping}. Their loss is not a crash, even if
+     * they are killed during that stop.
      */
     private final Set<UUID> stopping = new TreeSet<>();
 
@@ -53,11 +52,11 @@ final class RunningAttempts {
      */
     private final Map<String, Attempt> orphans = new TreeMap<>();
 
-    /** True from a merge until the next exchange of the owner; see {@link #abandonRevived}. */
+    /** True from a merge until the next poll of the owner; see {@link #abandonRevived}. */
     private boolean isMerged;
 
     /**
-     * The messages up to this position were waiting during a crash, and get no pipeline. The roster blames the first
+     * The messages up to this position were waiting during a crash, and get no pipeline. The shard blames the first
      * message of a pipeline, so a later one could otherwise crash an instance for each message before it.
      */
     private long lastPositionAtCrash;
@@ -65,8 +64,8 @@ final class RunningAttempts {
     RunningAttempts(
             EntryColumns workers,
             WorkerLifecycle lifecycle,
-            RosterMail mail,
-            RosterStatistics statistics,
+            ShardMail mail,
+            ShardStatistics statistics,
             TurnLoopNotifier turnLoop) {
         this.workers = workers;
         this.lifecycle = lifecycle;
@@ -79,21 +78,21 @@ final class RunningAttempts {
      * Ends the attempts that are over. Returns the tokens that the sender still runs, but whose results will be
      * refused.
      */
-    long[] reconcile(Exchange exchange) {
-        Request request = exchange.request();
-        if (exchange.isStopping()) {
-            stopping.add(exchange.process());
+    long[] reconcile(Poll poll) {
+        Request request = poll.request();
+        if (poll.isStopping()) {
+            stopping.add(poll.process());
         }
         // A result from a former owner is never deferred, because the present owner may be stopping, and may already
         // have queued its deferred changes
         boolean mustSave = request == null || request.awaitsStore();
-        long now = exchange.now();
-        exchange.results().forEach(result -> accept(result, now, mustSave));
+        long now = poll.now();
+        poll.results().forEach(result -> accept(result, now, mustSave));
         if (request != null && isMerged) {
             isMerged = false;
-            abandonRevived(exchange.process(), request.processes());
+            abandonRevived(poll.process(), request.processes());
         }
-        long[] revoked = endLost(exchange);
+        long[] revoked = endLost(poll);
         if (request != null) {
             stopping.retainAll(request.processes()); // only now, because the attempts of the others have just ended
         }
@@ -138,7 +137,7 @@ final class RunningAttempts {
     private void endTurn(int slot, WorkerEntry entry, TurnResult result, long now, boolean mustSave) {
         lifecycle.endTurn(slot, entry, result, now, mustSave);
         if (result.outcome() == TurnResult.Outcome.GAVE_UP || result.outcome() == TurnResult.Outcome.SKIPPED) {
-            turnLoop.reportGaveUp(new RosterEvents.GaveUp(
+            turnLoop.reportGaveUp(new ShardEvents.GaveUp(
                     result.name(),
                     entry.failedAttempts() + 1,
                     result.failure(),
@@ -174,7 +173,7 @@ final class RunningAttempts {
         } else if (entry.isSuspect()) {
             int crashes = entry.crashes() + 1;
             turnLoop.reportGaveUp(
-                    new RosterEvents.GaveUp(workers.name[slot], crashes, WorkerEntry.Failure.crashed(crashes), true));
+                    new ShardEvents.GaveUp(workers.name[slot], crashes, WorkerEntry.Failure.crashed(crashes), true));
         }
     }
 
@@ -194,19 +193,19 @@ final class RunningAttempts {
     }
 
     /** Ends the attempts that will never have a result. Returns the sender's running tokens that match no worker. */
-    private long[] endLost(Exchange exchange) {
+    private long[] endLost(Poll poll) {
         Set<Long> running = new HashSet<>();
-        for (long token : exchange.running()) {
+        for (long token : poll.running()) {
             running.add(token);
         }
-        orphans.values().removeIf(attempt -> isLost(attempt, exchange, running));
+        orphans.values().removeIf(attempt -> isLost(attempt, poll, running));
         for (int slot : workers.running()) {
             WorkerEntry entry = workers.entry(slot);
             Attempt attempt = entry.runningAttempt();
-            if (!isLost(attempt, exchange, running)) {
+            if (!isLost(attempt, poll, running)) {
                 running.remove(attempt.token());
-            } else if (!attempt.process().equals(exchange.process()) && !stopping.contains(attempt.process())) {
-                crash(slot, entry, exchange.now());
+            } else if (!attempt.process().equals(poll.process()) && !stopping.contains(attempt.process())) {
+                crash(slot, entry, poll.now());
             } else {
                 lifecycle.abandon(slot, entry); // an answer was lost, or the process has stopped gracefully
             }
@@ -216,12 +215,12 @@ final class RunningAttempts {
                 : running.stream().mapToLong(Long::longValue).toArray();
     }
 
-    private static boolean isLost(Attempt attempt, Exchange exchange, Set<Long> running) {
-        if (attempt.process().equals(exchange.process())) {
+    private static boolean isLost(Attempt attempt, Poll poll, Set<Long> running) {
+        if (attempt.process().equals(poll.process())) {
             return !running.contains(attempt.token());
         }
         // Only the owner says which processes are gone, because a former owner may not know the newest members
-        return exchange.request() != null && !exchange.request().processes().contains(attempt.process());
+        return poll.request() != null && !poll.request().processes().contains(attempt.process());
     }
 
     /** Keeps track of the attempt of a worker that is being terminated. */
@@ -283,7 +282,7 @@ final class RunningAttempts {
         return orphans.values().toArray(Attempt[]::new);
     }
 
-    void restore(RosterSnapshot snapshot) {
+    void restore(ShardSnapshot snapshot) {
         isMerged = snapshot.isMerged();
         lastPositionAtCrash = snapshot.lastPositionAtCrash();
         stopping.addAll(snapshot.stopping());

@@ -11,10 +11,10 @@ import dev.dispatch.engine.model.memory.UnsavedMail;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
 import dev.dispatch.engine.model.value.Acknowledgment;
 import dev.dispatch.engine.model.value.FollowUp;
-import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RejectedWorker;
-import dev.dispatch.engine.model.value.RosterBytes;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.ShardBytes;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,23 +32,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which changes of a {@link WorkerRoster} the store has, and which it lacks. The log is replicated with the
- * roster, so a new owner saves what the last one did not. A {@link Mark} identifies the history of a roster: it counts
- * the changes, and chains a hash over them. A change goes through three steps:
+ * Tracks which changes of a {@link Shard} the store has, and which it lacks. The log is replicated with the shard, so a
+ * new owner saves what the last one did not. A {@link ShardVersion} identifies the history of a shard: it counts the
+ * changes, and chains a hash over them. A change goes through three steps:
  *
  * <ol>
- *   <li>The change moves the mark of the roster, and its worker is {@linkplain #queue queued}.
- *   <li>A {@linkplain #checkpoint checkpoint} collects the queued workers. The store gets them together with the mark.
- *   <li>The roster is {@linkplain #compare compared} with the stored mark, and forgets the changes up to that mark.
+ *   <li>The change moves the version of the shard, and its worker is {@linkplain #queue queued}.
+ *   <li>A {@linkplain #checkpoint checkpoint} collects the queued workers. The store gets them together with the
+ *       version.
+ *   <li>The shard is {@linkplain #compare compared} with the stored version, and forgets the changes up to that
+ *       version.
  * </ol>
  *
- * <p>The store only ever gets the mark of a checkpoint. So the marks of the unconfirmed checkpoints are enough to tell
- * whether this replica has all that the store has.
+ * <p>The store only ever gets the version of a checkpoint. So the versions of the unconfirmed checkpoints are enough to
+ * tell whether this replica has all that the store has.
  */
 public final class SaveLog {
     /**
      * The turns of a worker are saved at least once in this period. In between, they wait for
-     * {@code WorkerRoster.queueDeferredChanges}.
+     * {@code Shard.queueDeferredChanges}.
      */
     public static final long SAVE_PERIOD_MILLIS = 30_000;
 
@@ -62,20 +64,20 @@ public final class SaveLog {
 
     /** How the store relates to this replica. */
     public enum Comparison {
-        /** This replica has had the stored mark, so it has all that the store has. */
+        /** This replica has had the stored version, so it has all that the store has. */
         PASSED,
         /** The store has lost commits, so the next checkpoint is full. */
         WENT_BACK,
-        /** The store has changes that this replica lacks, so the roster must be loaded. */
+        /** The store has changes that this replica lacks, so the shard must be loaded. */
         DIVERGED,
-        /** The roster was saved while the mark was read, so the mark tells nothing. */
+        /** The shard was saved while the version was read, so the version tells nothing. */
         OUTDATED
     }
 
     /**
      * The last change of a worker. A living worker is saved in its present state.
      *
-     * @param number of the mark after the change
+     * @param number of the version after the change
      * @param awaited the number of the last change whose caller waits for the store; 0 if there is none
      * @param ended null if the worker lives
      * @param rejection why the store refuses the worker; else empty
@@ -96,14 +98,14 @@ public final class SaveLog {
     /**
      * A summary for the loop that saves.
      *
-     * @param end the number of the present mark
-     * @param comparedIn see {@link #isComparedIn}; negative until the store has the mark of the load
+     * @param end the number of the present version
+     * @param comparedIn see {@link #isComparedIn}; negative until the store has the version of the load
      * @param unsaved how many workers and changes of mail the next checkpoint has
      * @param deferred how many workers have changes that no checkpoint has until they are queued
      */
     public record Summary(
             long load,
-            Mark stored,
+            ShardVersion stored,
             long end,
             long comparedIn,
             boolean needsSave,
@@ -121,9 +123,9 @@ public final class SaveLog {
     @SuppressWarnings("ArrayRecordComponent") // sent, never compared
     public record Snapshot(
             long load,
-            Mark mark,
-            Mark stored,
-            List<Mark> checkpoints,
+            ShardVersion version,
+            ShardVersion stored,
+            List<ShardVersion> checkpoints,
             long comparedIn,
             long required,
             long fullFrom,
@@ -134,22 +136,22 @@ public final class SaveLog {
             List<UnsavedMail.Change> mail,
             List<Omission> omissions) {}
 
-    /** {@code number} is that of the mark after the caller's command, and {@code names} selects its workers. */
+    /** {@code number} is that of the version after the caller's command, and {@code names} selects its workers. */
     private record Caller(UUID process, long ticket, long number, Supplier<Predicate<String>> names) {}
 
     private final long load;
-    private Mark mark;
-    private Mark stored;
+    private ShardVersion version;
+    private ShardVersion stored;
 
-    /** The marks after {@link #storedMark} that a save may have written. */
-    private final List<Mark> checkpoints = new ArrayList<>();
+    /** The versions after {@link #storedVersion} that a save may have written. */
+    private final List<ShardVersion> checkpoints = new ArrayList<>();
 
     private long comparedIn = NOT_COMPARED;
 
-    /** A save is needed until the stored mark has reached this number. Deferred changes do not raise it. */
+    /** A save is needed until the stored version has reached this number. Deferred changes do not raise it. */
     private long required;
 
-    /** Checkpoints are full until the store has a mark of this number. */
+    /** Checkpoints are full until the store has a version of this number. */
     private long fullFrom;
 
     /** The workers that the next save writes, each with its last change. */
@@ -176,19 +178,19 @@ public final class SaveLog {
     private @Nullable AtomicReference<@Nullable Summary> cache;
 
     /**
-     * Creates the log of a roster that is loaded at a stored mark. {@code load} is random, so no other load produces
-     * the same marks.
+     * Creates the log of a shard that is loaded at a stored version. {@code load} is random, so no other load produces
+     * the same versions.
      */
-    SaveLog(Mark stored, long load) {
+    SaveLog(ShardVersion stored, long load) {
         this.load = load;
         this.stored = stored;
-        this.mark = stored.next(load);
-        this.required = mark.number();
+        this.version = stored.next(load);
+        this.required = version.number();
     }
 
     SaveLog(Snapshot copy) {
         load = copy.load();
-        mark = copy.mark();
+        version = copy.version();
         stored = copy.stored();
         checkpoints.addAll(copy.checkpoints());
         comparedIn = copy.comparedIn();
@@ -205,16 +207,16 @@ public final class SaveLog {
 
     // Step 1: a change
 
-    /** Moves the mark, for a change with this fingerprint. */
+    /** Moves the version, for a change with this fingerprint. */
     void advance(long change) {
-        mark = mark.next(change);
+        version = version.next(change);
         clearCache();
     }
 
     /** Queues a worker for the next save, also one that was rejected before; {@code ended} is null if it lives. */
     void queue(String name, @Nullable WorkerSnapshot ended, boolean isAwaited) {
         advance(name.hashCode());
-        required = mark.number();
+        required = version.number();
         queued.put(name, new Change(name, required, isAwaited ? required : lastAwaited(name), ended, ""));
         rejected.remove(name);
     }
@@ -222,19 +224,19 @@ public final class SaveLog {
     /** Queues a message that the store cannot have yet. */
     void queueArrival(Envelope envelope, boolean isAwaited) {
         advance(envelope.id().getLeastSignificantBits());
-        required = mark.number();
+        required = version.number();
         mail.addArrival(envelope, required, isAwaited);
     }
 
     void queue(MailChange change) {
-        advance(Mark.mix(
+        advance(ShardVersion.mix(
                 change.identity().hashCode(),
                 change instanceof Envelope envelope
                         ? envelope.dueAt() + envelope.status().ordinal()
                         : 0));
-        required = mark.number();
+        required = version.number();
         long lastCheckpoint = stored.number();
-        for (Mark checkpoint : checkpoints) {
+        for (ShardVersion checkpoint : checkpoints) {
             lastCheckpoint = Math.max(lastCheckpoint, checkpoint.number());
         }
         mail.add(change, required, lastCheckpoint);
@@ -250,7 +252,7 @@ public final class SaveLog {
     /** Records an applied row of the outbox, which the next save deletes. */
     void addReceipt(OutboxReceipt row) {
         advance(row.id());
-        required = mark.number();
+        required = version.number();
         receipts.put(row, required);
     }
 
@@ -259,27 +261,27 @@ public final class SaveLog {
      * this method.
      */
     public void addWaitingCaller(UUID process, long ticket, Supplier<Predicate<String>> names) {
-        callers.add(new Caller(process, ticket, mark.number(), names));
+        callers.add(new Caller(process, ticket, version.number(), names));
     }
 
     /** Asks for a save, even if no worker has changed. */
     void requireSave() {
         advance(0);
-        required = mark.number();
+        required = version.number();
     }
 
     // Step 2: a checkpoint
 
     /** Collects what the next save writes, and whom it acknowledges. Returns null if the store needs nothing. */
     @Nullable
-    RosterCheckpoint checkpoint(EntryColumns workers) {
+    ShardCheckpoint checkpoint(EntryColumns workers) {
         Mailboxes mailboxes = workers.mailboxes;
         if (!needsSave()) {
             return null;
         }
         recordCheckpoint();
         List<String> skipped = isFull() ? List.copyOf(rejected.keySet()) : List.of();
-        Set<String> omitted = omittedFrom(mark);
+        Set<String> omitted = omittedFrom(version);
         List<Envelope> messages = isFull()
                 ? mailboxes
                         .all()
@@ -291,16 +293,16 @@ public final class SaveLog {
             acknowledgments.add(new Acknowledgment(caller.process(), caller.ticket(), rejection(caller)));
         }
         mail.select(Reply.class, omitted).forEach(reply -> acknowledgments.add(Acknowledgment.of(reply, true)));
-        return new RosterCheckpoint(
+        return new ShardCheckpoint(
                 stored,
-                mark,
+                version,
                 rows(workers),
                 isFull(),
                 skipped,
                 receipts.keySet().stream()
                         .filter(row -> !omitted.contains(row.name()))
                         .toList(),
-                new RosterCheckpoint.Mail(
+                new ShardCheckpoint.Mail(
                         messages,
                         mail.select(RemovedMessage.class, omitted),
                         mail.select(UsedKey.class, omitted),
@@ -309,11 +311,11 @@ public final class SaveLog {
                 acknowledgments);
     }
 
-    /** Notes that a save may write the present mark, if the store needs one. */
+    /** Notes that a save may write the present version, if the store needs one. */
     public void recordCheckpoint() {
         if (needsSave()) {
-            advance(1); // so that two checkpoints never have the same mark
-            checkpoints.add(mark);
+            advance(1); // so that two checkpoints never have the same version
+            checkpoints.add(version);
             if (!rejected.isEmpty()) {
                 omitRejected();
             }
@@ -343,8 +345,8 @@ public final class SaveLog {
 
     // Step 3: the comparison with the store
 
-    /** Forgets what the store has, if {@code found} is the mark of a checkpoint. Otherwise, tells what is wrong. */
-    Comparison compare(Mark known, Mark found, long epoch, Mailboxes mailboxes) {
+    /** Forgets what the store has, if {@code found} is the version of a checkpoint. Otherwise, tells what is wrong. */
+    Comparison compare(ShardVersion known, ShardVersion found, long epoch, Mailboxes mailboxes) {
         clearCache();
         boolean isLoaded = comparedIn != NOT_COMPARED;
         if (checkpoints.contains(found)) {
@@ -369,7 +371,7 @@ public final class SaveLog {
         return Comparison.WENT_BACK;
     }
 
-    private void markSaved(Mark saved, Mailboxes mailboxes) {
+    private void markSaved(ShardVersion saved, Mailboxes mailboxes) {
         stored = saved;
         checkpoints.removeIf(checkpoint -> checkpoint.number() <= saved.number());
         Set<String> omitted = omittedFrom(saved);
@@ -387,12 +389,12 @@ public final class SaveLog {
 
     // What the store has, and what it lacks
 
-    /** The latest mark that the store is known to have. */
-    public Mark storedMark() {
+    /** The latest version that the store is known to have. */
+    public ShardVersion storedVersion() {
         return stored;
     }
 
-    /** Identifies the load that this roster comes from. The roster knows no command from before it. */
+    /** Identifies the load that this shard comes from. The shard knows no command from before it. */
     public long loadId() {
         return load;
     }
@@ -404,7 +406,7 @@ public final class SaveLog {
         return comparedIn >= epoch;
     }
 
-    /** The number of the mark with which the store has all queued changes. */
+    /** The number of the version with which the store has all queued changes. */
     long requiredNumber() {
         return required;
     }
@@ -458,7 +460,7 @@ public final class SaveLog {
         return new Summary(
                 load,
                 stored,
-                mark.number(),
+                version.number(),
                 comparedIn,
                 needsSave(),
                 queued.size() + mail.changes().size() + (isFull() ? workers.size() : 0),
@@ -469,7 +471,7 @@ public final class SaveLog {
 
     /**
      * Puts the present summary into a cache if the store has all changes, and takes it out again at the next change. So
-     * the loop need not poll an idle roster.
+     * the loop need not poll an idle shard.
      */
     public void cacheWhileSaved(Summary present, AtomicReference<@Nullable Summary> into) {
         clearCache();
@@ -493,16 +495,16 @@ public final class SaveLog {
         return Stream.concat(queued.values().stream(), rejected.values().stream())
                 .map(Change::ended)
                 .filter(Objects::nonNull)
-                .mapToLong(RosterBytes::ofEnded)
+                .mapToLong(ShardBytes::ofEnded)
                 .sum();
     }
 
     // Rare cases: full saves, and workers that the store rejects
 
-    /** Makes the next checkpoint {@linkplain RosterCheckpoint#isFull full}. */
+    /** Makes the next checkpoint {@linkplain ShardCheckpoint#isFull full}. */
     public void requireFullSave() {
         requireSave();
-        fullFrom = mark.number();
+        fullFrom = version.number();
     }
 
     private boolean isFull() {
@@ -526,21 +528,23 @@ public final class SaveLog {
             advance(name.hashCode());
             Change last = queued.containsKey(name) ? queued.remove(name) : rejected.get(name);
             WorkerSnapshot ended = last == null ? null : last.ended();
-            rejected.put(name, new Change(name, mark.number(), 0, ended, rejection.reason()));
+            rejected.put(name, new Change(name, version.number(), 0, ended, rejection.reason()));
         }
     }
 
-    /** Notes which rejected workers have mail or receipts, which the checkpoint of the present mark must leave out. */
+    /**
+     * Notes which rejected workers have mail or receipts, which the checkpoint of the present version must leave out.
+     */
     private void omitRejected() {
         Stream<String> withMail =
                 mail.changes().stream().map(change -> change.item().name());
         Stream.concat(withMail, receipts.keySet().stream().map(OutboxReceipt::name))
                 .filter(rejected::containsKey)
                 .distinct()
-                .forEach(name -> omissions.add(new Omission(mark.number(), name)));
+                .forEach(name -> omissions.add(new Omission(version.number(), name)));
     }
 
-    private Set<String> omittedFrom(Mark checkpoint) {
+    private Set<String> omittedFrom(ShardVersion checkpoint) {
         return omissions.stream()
                 .filter(omission -> omission.checkpoint() == checkpoint.number())
                 .map(Omission::name)
@@ -575,7 +579,7 @@ public final class SaveLog {
     Snapshot snapshot() {
         return new Snapshot(
                 load,
-                mark,
+                version,
                 stored,
                 List.copyOf(checkpoints),
                 comparedIn,

@@ -3,8 +3,8 @@ package dev.dispatch.engine.model;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.Exchange.Watcher;
-import dev.dispatch.engine.model.value.RosterEvents;
+import dev.dispatch.engine.model.value.Poll.Watcher;
+import dev.dispatch.engine.model.value.ShardEvents;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Attempt;
 import java.util.ArrayList;
@@ -13,9 +13,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wakes the turn loop of this process when something happens to a roster between two exchanges, such as a new deadline
- * or a message. The loop leaves a {@link Watcher} with each exchange for that purpose. A backup has no watcher, so its
- * notifier wakes nobody. The notifier is not replicated, so no change of the roster may depend on it.
+ * Wakes the turn loop of this process when something happens to a shard between two polls, such as a new deadline or a
+ * message. The loop leaves a {@link Watcher} with each poll for that purpose. A backup has no watcher, so its notifier
+ * wakes nobody. The notifier is not replicated, so no change of the shard may depend on it.
  */
 final class TurnLoopNotifier {
     /**
@@ -26,25 +26,20 @@ final class TurnLoopNotifier {
 
     private @Nullable Watcher watcher;
 
-    /** The earliest deadline that was announced since the last exchange. */
+    /** The earliest deadline that was announced since the last poll. */
     private long announced;
 
-    /**
-     * The deadline in the answer to the last exchange; {@link Deadline#NEVER} if a deadline was deferred since then.
-     */
+    /** The deadline in the answer to the last poll; {@link Deadline#NEVER} if a deadline was deferred since then. */
     private long known;
 
     private long notBefore = Long.MIN_VALUE;
 
-    private boolean hasAskedForExchange;
+    private boolean hasAskedForPoll;
 
-    /**
-     * The watcher of the owner's running exchange; null between exchanges. The answer to that exchange carries the
-     * events.
-     */
+    /** The watcher of the owner's running poll; null between polls. The answer to that poll carries the events. */
     private @Nullable Watcher answered;
 
-    private final List<RosterEvents.GaveUp> gaveUp = new ArrayList<>();
+    private final List<ShardEvents.GaveUp> gaveUp = new ArrayList<>();
     private final List<Reply> replies = new ArrayList<>();
 
     boolean hasWatcher() {
@@ -55,7 +50,7 @@ final class TurnLoopNotifier {
         this.watcher = watcher;
         announced = Deadline.NEVER;
         known = knownDeadline;
-        hasAskedForExchange = false;
+        hasAskedForPoll = false;
         answered = null;
     }
 
@@ -63,12 +58,12 @@ final class TurnLoopNotifier {
      * Stops all notifications but {@link #askForSave} until {@link #attach}. Collects replies meanwhile, unless this is
      * a backup.
      */
-    void beginExchange(@Nullable Watcher next) {
+    void beginPoll(@Nullable Watcher next) {
         watcher = null;
         answered = next;
     }
 
-    /** Tells the watcher that this roster object is no longer in use here, and detaches it. */
+    /** Tells the watcher that this shard object is no longer in use here, and detaches it. */
     void announceReplacement() {
         if (watcher != null) {
             watcher.replaced();
@@ -88,7 +83,7 @@ final class TurnLoopNotifier {
         }
     }
 
-    /** Announces the earliest deadline of the roster, if a turn may have waited for the save that has just ended. */
+    /** Announces the earliest deadline of the shard, if a turn may have waited for the save that has just ended. */
     void announceAfterSave(long earliest) {
         if (earliest < known) {
             announceDeadline(earliest);
@@ -112,32 +107,30 @@ final class TurnLoopNotifier {
         }
     }
 
-    /** If this worker handles a message, ends all pipelines of the roster after their present or first message. */
+    /** If this worker handles a message, ends all pipelines of the shard after their present or first message. */
     void endPipeline(WorkerEntry entry) {
         if (entry.isReceiving() && watcher != null) {
             watcher.endPipelines();
         }
     }
 
-    void askForExchange() {
-        if (watcher != null && !hasAskedForExchange) {
-            hasAskedForExchange = true;
-            watcher.needsExchange();
+    void askForPoll() {
+        if (watcher != null && !hasAskedForPoll) {
+            hasAskedForPoll = true;
+            watcher.needsPoll();
         }
     }
 
-    /**
-     * Keeps the events for the next exchange of an owner, because a roster has no watcher right after a load or a move.
-     */
-    void reportGaveUp(RosterEvents.GaveUp worker) {
+    /** Keeps the events for the next poll of an owner, because a shard has no watcher right after a load or a move. */
+    void reportGaveUp(ShardEvents.GaveUp worker) {
         gaveUp.add(worker);
-        askForExchange();
+        askForPoll();
     }
 
     void reportReply(Reply reply) {
         if (watcher != null || answered != null) {
             replies.add(reply);
-            askForExchange();
+            askForPoll();
         }
     }
 
@@ -152,14 +145,14 @@ final class TurnLoopNotifier {
         if (present != null) {
             present.needsSave();
         }
-        askForExchange(); // without a store, its answer reports the follow-ups
+        askForPoll(); // without a store, its answer reports the follow-ups
     }
 
-    RosterEvents takeEvents(List<Envelope> deadLetters, boolean hasFollowUps) {
+    ShardEvents takeEvents(List<Envelope> deadLetters, boolean hasFollowUps) {
         if (!hasFollowUps && deadLetters.isEmpty() && gaveUp.isEmpty() && replies.isEmpty()) {
-            return RosterEvents.NONE;
+            return ShardEvents.NONE;
         }
-        RosterEvents events = new RosterEvents(deadLetters, List.copyOf(gaveUp), List.copyOf(replies), hasFollowUps);
+        ShardEvents events = new ShardEvents(deadLetters, List.copyOf(gaveUp), List.copyOf(replies), hasFollowUps);
 
         gaveUp.clear();
         replies.clear();

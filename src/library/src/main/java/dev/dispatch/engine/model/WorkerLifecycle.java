@@ -13,10 +13,10 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.EntryBuilder;
-import dev.dispatch.engine.model.value.Exchange;
-import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.PendingEnlist;
+import dev.dispatch.engine.model.value.Poll;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.model.value.StateChange;
 import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.TurnResult;
@@ -40,25 +40,25 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>Who calls this class</h2>
  *
- * <p>This class lives in a {@link WorkerRoster}, and runs on the partition thread of each replica: first at the owner,
- * and then at the backups, which replay the same commands. So it runs no code of the application, reads no clock, and
- * waits for nothing. The events have two sources:
+ * <p>This class lives in a {@link Shard}, and runs on the partition thread of each replica: first at the owner, and
+ * then at the backups, which replay the same commands. So it runs no code of the application, reads no clock, and waits
+ * for nothing. The events have two sources:
  *
  * <ul>
  *   <li><b>Commands</b> come from {@code KindWorkers} on any instance, and {@link CommandHandler} executes them. They
  *       enlist, update, run, pause, resume and terminate workers.
- *   <li><b>Exchanges</b> come from the owner's {@code TurnLoop}. In each exchange, {@link RunningAttempts} ends the
- *       attempts that have a result or are lost, and {@link ExchangeHandler} then begins the due ones.
+ *   <li><b>Polls</b> come from the owner's {@code TurnLoop}. In each poll, {@link RunningAttempts} ends the attempts
+ *       that have a result or are lost, and {@link PollHandler} then begins the due ones.
  * </ul>
  *
- * <p>A one-time worker thus needs one command and two exchanges, for {@link #enlist}, {@link #begin} and
- * {@link #finish}. The message of a {@code Workers.call} waits in {@link RosterMail} until {@link #begin}, and
- * {@link #receive} commits its result. An attempt without a result ends by {@link #crash} after a failover, and by
- * {@link #abandon} after a graceful stop.
+ * <p>A one-time worker thus needs one command and two polls, for {@link #enlist}, {@link #begin} and {@link #finish}.
+ * The message of a {@code Workers.call} waits in {@link ShardMail} until {@link #begin}, and {@link #receive} commits
+ * its result. An attempt without a result ends by {@link #crash} after a failover, and by {@link #abandon} after a
+ * graceful stop.
  *
  * <h2>What follows a change</h2>
  *
- * <p>Each {@link #transition} stores the worker's next deadline, which wakes the turn loop if necessary. If the roster
+ * <p>Each {@link #transition} stores the worker's next deadline, which wakes the turn loop if necessary. If the shard
  * has a store, {@code changes.save} queues the worker in the {@link SaveLog}, and {@code CommitLoop} writes it to the
  * database afterwards. {@code changes.saveLater} leaves the change to a later save.
  *
@@ -67,7 +67,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>Add an {@link Event} and its method here. {@link #pause} is a short example.
  *   <li>Call the method from {@link CommandHandler}, which must deduplicate the command.
- *   <li>Add a {@code RosterCommand} like {@code ControlWorkers}, and register its type in {@code WorkerProtocol}.
+ *   <li>Add a {@code ShardCommand} like {@code ControlWorkers}, and register its type in {@code WorkerProtocol}.
  *   <li>Add a method to {@code Workers}, and send the command from {@code KindWorkers}, inside {@code CallerRules}.
  *   <li>An instance of the last release cannot run the command. So follow "Change what members send" in
  *       CONTRIBUTING.md.
@@ -158,7 +158,7 @@ final class WorkerLifecycle {
     private final EntryColumns workers;
     private final ChangeTracker changes;
 
-    /** Whether the owner's last exchange said that it may be on the smaller side of a network split. */
+    /** Whether the owner's last poll said that it may be on the smaller side of a network split. */
     private boolean isInMinority;
 
     WorkerLifecycle(Population population, EntryColumns workers, ChangeTracker changes) {
@@ -171,7 +171,7 @@ final class WorkerLifecycle {
 
     /**
      * Creates a worker that waits for its first turn. {@link CommandHandler} calls this method for an enlist, and
-     * {@link RosterMail} for a message that brings an initial state. The roster then adds the worker, queues it for the
+     * {@link ShardMail} for a message that brings an initial state. The shard then adds the worker, queues it for the
      * next save, and tells the turn loop its deadline.
      */
     WorkerSnapshot enlist(NewWorker worker, long enlistedAt, long now) {
@@ -184,53 +184,40 @@ final class WorkerLifecycle {
     }
 
     /**
-     * Marks a due worker as running in the process that has sent this exchange. The answer to the exchange carries the
-     * worker to the turn loop, which runs the application's code. No other attempt of this worker begins meanwhile.
+     * Marks a due worker as running in the process that has sent this poll. The answer to the poll carries the worker
+     * to the turn loop, which runs the application's code. No other attempt of this worker begins meanwhile.
      *
-     * <p>The backups know the attempt, but the store normally does not. {@link ExchangeHandler} saves it only for a
+     * <p>The backups know the attempt, but the store normally does not. {@link PollHandler} saves it only for a
      * recurring job, or while a crash is likely.
      *
      * @param token a fencing token: only a result with this token will be accepted
      * @param message the message to handle; null for the scheduled turn
-     * @param usedKey the idempotency key of that message, if the roster has it
+     * @param usedKey the idempotency key of that message, if the shard has it
      */
     void begin(
-            int slot,
-            WorkerEntry entry,
-            long token,
-            Exchange exchange,
-            @Nullable Envelope message,
-            @Nullable UsedKey usedKey) {
+            int slot, WorkerEntry entry, long token, Poll poll, @Nullable Envelope message, @Nullable UsedKey usedKey) {
         long dueAt = workers.nextTurnAt[slot];
         // The key is a hash of what the attempt starts from. A backup that has missed a change computes another key,
         // and so refuses the result
-        long turnKey =
-                Mark.mix(Mark.mix(workers.enlistedAt[slot], workers.turns[slot]), entry.checksumWith(entry.state()));
+        long turnKey = ShardVersion.mix(
+                ShardVersion.mix(workers.enlistedAt[slot], workers.turns[slot]), entry.checksumWith(entry.state()));
         String trace = workers.traces.get(workers.name[slot]);
         if (message != null) {
-            turnKey = Mark.mix(turnKey, message.id().getLeastSignificantBits() + (usedKey != null ? 1 : 0));
+            turnKey = ShardVersion.mix(turnKey, message.id().getLeastSignificantBits() + (usedKey != null ? 1 : 0));
             trace = message.message().trace();
         }
         EntryBuilder next = new EntryBuilder(entry);
         next.attempt = new Attempt(
-                token,
-                turnKey,
-                exchange.process(),
-                exchange.instance(),
-                dueAt,
-                exchange.now(),
-                trace,
-                message,
-                usedKey);
+                token, turnKey, poll.process(), poll.instance(), dueAt, poll.now(), trace, message, usedKey);
         next.holds = TurnHolds.NONE; // all have expired
         next.pendingEnlist = message == null ? null : entry.pendingEnlist(); // a turn relies on the initial state
         transition(Event.BEGIN, slot, entry, next, dueAt);
     }
 
     /**
-     * Applies the result of a scheduled turn, which a later exchange has brought back. {@link RunningAttempts} has
-     * checked its token. The instance that ran the turn has already chosen the outcome and computed the next deadline,
-     * because only that instance has the worker's code and settings.
+     * Applies the result of a scheduled turn, which a later poll has brought back. {@link RunningAttempts} has checked
+     * its token. The instance that ran the turn has already chosen the outcome and computed the next deadline, because
+     * only that instance has the worker's code and settings.
      *
      * @param mustSave true if the next save must have this result, even if the worker takes turns often
      */
@@ -290,9 +277,9 @@ final class WorkerLifecycle {
     // Messages
 
     /**
-     * Ends the attempt of a message, whether or not it has succeeded, and stores the new state. {@link RosterMail}
-     * calls this method after it has updated the mailbox and made the reply, and then asks for a save at once. With a
-     * store, the caller of {@code Workers.call} waits for that save.
+     * Ends the attempt of a message, whether or not it has succeeded, and stores the new state. {@link ShardMail} calls
+     * this method after it has updated the mailbox and made the reply, and then asks for a save at once. With a store,
+     * the caller of {@code Workers.call} waits for that save.
      *
      * <p>The scheduled turn keeps its id. It also keeps its time and its backoff, unless the message has moved it.
      */
@@ -316,7 +303,7 @@ final class WorkerLifecycle {
 
     /**
      * Marks the worker of a pipelined kind as running again, right after {@link #receive}. Its attempt has gone on with
-     * the next message, without waiting for an exchange. That has already happened, so it counts even if the worker is
+     * the next message, without waiting for a poll. That has already happened, so it counts even if the worker is
      * paused or held by now.
      */
     void continueWith(int slot, WorkerEntry entry, Envelope next, Attempt last, TurnResult result) {
@@ -413,7 +400,7 @@ final class WorkerLifecycle {
 
     /**
      * Ends an attempt whose process has crashed or run out of memory. In a failover, a backup becomes the owner, and
-     * still has the worker as running. The new owner's first exchange lists the living processes, and
+     * still has the worker as running. The new owner's first poll lists the living processes, and
      * {@link RunningAttempts} calls this method for the attempts of all others. The worker keeps the state and the
      * deadline from before the attempt, so the turn runs again.
      *
@@ -428,7 +415,7 @@ final class WorkerLifecycle {
      *       dead letter instead.
      * </ol>
      *
-     * <p>A crash can take all replicas of a roster. So while a crash is likely, the store gets each attempt before it
+     * <p>A crash can take all replicas of a shard. So while a crash is likely, the store gets each attempt before it
      * begins, and the next load counts the crash; see {@link ChangeTracker#recordsAttemptsOf}.
      */
     void crash(int slot, WorkerEntry entry, long now) {
@@ -464,11 +451,11 @@ final class WorkerLifecycle {
 
     /**
      * Forgets an attempt without counting a failure or a crash. The turn is due again, and the owner's turn loop gets
-     * it with an exchange.
+     * it with a poll.
      *
      * <p>This is how a graceful stop ends the attempts that have no result in time. A stopping process announces its
-     * stop in its exchanges, so {@link RunningAttempts} does not take its loss for a crash. An attempt is also
-     * abandoned if the answer that handed it out was lost.
+     * stop in its polls, so {@link RunningAttempts} does not take its loss for a crash. An attempt is also abandoned if
+     * the answer that handed it out was lost.
      */
     void abandon(int slot, WorkerEntry entry) {
         EntryBuilder next = new EntryBuilder(entry);
@@ -640,7 +627,7 @@ final class WorkerLifecycle {
 
     /**
      * Checks that the event is allowed, and stores the new entry with its wait and its deadline.
-     * {@link EntryColumns#set} then wakes the turn loop for that deadline, unless the answer to a running exchange will
+     * {@link EntryColumns#set} then wakes the turn loop for that deadline, unless the answer to a running poll will
      * tell it.
      */
     private void transition(Event event, int slot, WorkerEntry before, EntryBuilder next, long dueAt) {
@@ -653,7 +640,7 @@ final class WorkerLifecycle {
         workers.set(slot, next.build());
     }
 
-    /** Replaces a worker by a tombstone. The roster queues the end for the next save. */
+    /** Replaces a worker by a tombstone. The shard queues the end for the next save. */
     private void remove(int slot, WorkerSnapshot.@Nullable Cause cause, long now) {
         population.end(slot, cause, Math.max(now, workers.enlistedAt[slot]));
     }

@@ -63,7 +63,7 @@ public final class Overview {
     /**
      * An instance of this cluster.
      *
-     * @param share of the rosters, from 0 to 1
+     * @param share of the shards, from 0 to 1
      * @param answers if false, the components after it are null
      * @param trouble why it may not act
      */
@@ -205,7 +205,7 @@ public final class Overview {
                 : store.map(opened -> opened.status().heapShortage()).orElse(alone.warning());
     }
 
-    /** The part of the rosters that an instance owns, from 0 to 1. Asks no other instance. */
+    /** The part of the shards that an instance owns, from 0 to 1. Asks no other instance. */
     public double shareOf(UUID id) {
         double owned = partitions.stream()
                 .map(Partition::getOwner)

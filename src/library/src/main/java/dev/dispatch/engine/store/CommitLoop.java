@@ -1,13 +1,13 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.cluster.Rosters;
+import dev.dispatch.engine.cluster.Shards;
 import dev.dispatch.engine.cluster.heap.HeapBudget;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.model.roster.CallTimes;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
@@ -29,16 +29,16 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Keeps the rosters of this instance in line with the store. The store is the truth, and the rosters are a replicated
- * cache of it. Commands and turns change only a roster, and this loop then writes those changes to the database.
+ * Keeps the shards of this instance in line with the store. The store is the truth, and the shards are a replicated
+ * cache of it. Commands and turns change only a shard, and this loop then writes those changes to the database.
  *
  * <p>This class decides the order of the jobs, and the time of the next step. One thread runs {@link #loadAndSave}
  * again and again, for all kinds:
  *
  * <ol>
- *   <li>{@link RosterReview} compares the rosters with the store, and loads the missing ones. It runs about once a
+ *   <li>{@link ShardReview} compares the shards with the store, and loads the missing ones. It runs about once a
  *       second, and after each change of the cluster.
- *   <li>{@link RosterSaver} saves the rosters whose commands have {@linkplain #requestSave requested a save}, and then
+ *   <li>{@link ShardSaver} saves the shards whose commands have {@linkplain #requestSave requested a save}, and then
  *       acknowledges those commands.
  *   <li>{@link RelayScheduler} lets the relay apply the rows that transactions have left in the outbox.
  *   <li>{@link Housekeeping} deletes expired rows.
@@ -48,7 +48,7 @@ import org.springframework.util.ErrorHandler;
  * fence of the outbox depends on the order of saves, loads and reads.
  *
  * <p>If the database fails, the step ends with an exception, and the loop repeats it after a backoff. The changes stay
- * in their rosters meanwhile. Other threads may call the public methods, except {@link #step}.
+ * in their shards meanwhile. Other threads may call the public methods, except {@link #step}.
  */
 public final class CommitLoop implements Committer {
 
@@ -69,9 +69,9 @@ public final class CommitLoop implements Committer {
     private final ErrorHandler failures;
     private final Loop loop;
     private final TableMaintenance maintenance;
-    private final RosterSaver saver;
-    private final RosterLoader loader;
-    private final RosterReview review;
+    private final ShardSaver saver;
+    private final ShardLoader loader;
+    private final ShardReview review;
     private final OutboxRelay relay;
     private final RelayScheduler relayScheduler;
     private final Housekeeping housekeeping;
@@ -110,9 +110,9 @@ public final class CommitLoop implements Committer {
         table.reportWaitsTo(status.outages);
         context = new LoopContext(table, instances, status, failures, clock, nanoTime);
         maintenance = new TableMaintenance(context);
-        saver = new RosterSaver(context, maintenance, acknowledgments, followUpListener);
-        loader = new RosterLoader(context, saver, maintenance, heap, crashes);
-        review = new RosterReview(context, maintenance, saver, loader);
+        saver = new ShardSaver(context, maintenance, acknowledgments, followUpListener);
+        loader = new ShardLoader(context, saver, maintenance, heap, crashes);
+        review = new ShardReview(context, maintenance, saver, loader);
         relayScheduler = new RelayScheduler(context, relay);
         housekeeping = new Housekeeping(context);
         lastSave = new LastSave(context, maintenance, review, saver);
@@ -180,11 +180,11 @@ public final class CommitLoop implements Committer {
             relayScheduler.runIfDue(isReview, permit);
         }
 
-        // The loop does not wait long for a roster that moves, or whose backup is frozen. It asks again soon instead
+        // The loop does not wait long for a shard that moves, or whose backup is frozen. It asks again soon instead
         if (context.requests.isIncomplete()) {
             context.nextReview.shortenTo(LATE_ANSWER_MILLIS);
         }
-        // If a roster is late, this step may not have retried the failed commit. It then does not prove that writes
+        // If a shard is late, this step may not have retried the failed commit. It then does not prove that writes
         // work again
         if (!saver.hasCommitFailed() || !context.requests.isIncomplete()) {
             context.status.succeeded();
@@ -229,9 +229,9 @@ public final class CommitLoop implements Committer {
         loop.start();
     }
 
-    /** Sets the kinds whose rosters the loop loads and saves. The map may grow later. */
-    public void serve(Map<String, Rosters> kinds) {
-        context.rosters.serve(kinds);
+    /** Sets the kinds whose shards the loop loads and saves. The map may grow later. */
+    public void serve(Map<String, Shards> kinds) {
+        context.shards.serve(kinds);
         isWakeUpRequested = true;
         loop.wake();
     }
@@ -299,13 +299,13 @@ public final class CommitLoop implements Committer {
     // Requests of other threads
 
     @Override
-    public void requestSave(String kind, int roster) {
-        if (saver.request(new RosterId(kind, roster))) {
+    public void requestSave(String kind, int shard) {
+        if (saver.request(new ShardId(kind, shard))) {
             wakeUp();
         }
     }
 
-    /** Requests a review and a pass over the outbox, for example because rosters may have moved. */
+    /** Requests a review and a pass over the outbox, for example because shards may have moved. */
     public void requestReview() {
         relay.requestPass();
         isReviewRequested.set(true);
@@ -324,14 +324,14 @@ public final class CommitLoop implements Committer {
     }
 
     /**
-     * Blocks until the rosters that this instance owns are loaded. Returns earlier if they do not fit, if the store
+     * Blocks until the shards that this instance owns are loaded. Returns earlier if they do not fit, if the store
      * fails, stops, or makes no progress for 30 s, or if this thread is interrupted.
      */
     public void awaitLoaded() {
         long start = context.nanos();
         requestReview();
         while (!review.hasLoadedSince(start)
-                && context.rosters.ownsAny()
+                && context.shards.ownsAny()
                 && !context.isStopping
                 && context.status.heapShortage() == null
                 && !context.permit().isDenied()
@@ -373,7 +373,7 @@ public final class CommitLoop implements Committer {
     }
 
     @Override
-    public long savedNumber(String kind, int roster) {
-        return context.owned.savedNumber(new RosterId(kind, roster));
+    public long savedNumber(String kind, int shard) {
+        return context.owned.savedNumber(new ShardId(kind, shard));
     }
 }

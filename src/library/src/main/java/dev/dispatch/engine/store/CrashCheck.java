@@ -3,13 +3,13 @@ package dev.dispatch.engine.store;
 import dev.dispatch.engine.model.value.LoadCause;
 import java.util.function.BooleanSupplier;
 
-/** Tells how instances have ended, and so why rosters must be loaded. */
+/** Tells how instances have ended, and so why shards must be loaded. */
 public record CrashCheck(BooleanSupplier hasSeenCrash, BooleanSupplier wasLastLossAStop) {
 
     /** For an instance without a member list. */
     public static final CrashCheck NONE = new CrashCheck(() -> false, () -> false);
 
-    /** {@code wereInMemory} says whether the missing rosters have vanished while this instance was running. */
+    /** {@code wereInMemory} says whether the missing shards have vanished while this instance was running. */
     LoadCause loadCause(boolean wereInMemory) {
         if (!wereInMemory && !hasSeenCrash.getAsBoolean()) {
             return LoadCause.START;

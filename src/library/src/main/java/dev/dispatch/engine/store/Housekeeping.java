@@ -55,7 +55,7 @@ final class Housekeeping {
 
     /** Runs one batch of each job that is due, and returns the milliseconds until the next batch. */
     long runIfDue() {
-        // Wait for the end of a load, because a cleanup would pass the missing rosters by
+        // Wait for the end of a load, because a cleanup would pass the missing shards by
         boolean isLoading = !context.owned.areAllLoaded() && context.status.heapShortage() == null;
         long pause = Long.MAX_VALUE;
         for (Job job : jobs) {

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.cluster.RosterRequests;
-import dev.dispatch.engine.cluster.ServedRosters;
+import dev.dispatch.engine.cluster.ServedShards;
+import dev.dispatch.engine.cluster.ShardRequests;
 import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.store.tables.FencedTable;
@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 import org.springframework.util.ErrorHandler;
 
 /**
- * What the jobs of the commit loop share: the table, the rosters, and the deadlines that several jobs move. It knows
+ * What the jobs of the commit loop share: the table, the shards, and the deadlines that several jobs move. It knows
  * none of the jobs. Only the thread of the loop may use the requests and the timers.
  */
 final class LoopContext {
@@ -23,9 +23,9 @@ final class LoopContext {
     final StoreStatus status;
     final InstantSource clock;
     final LongSupplier nanoTime;
-    final ServedRosters rosters = new ServedRosters();
-    final RosterRequests requests;
-    final OwnedRosters owned;
+    final ServedShards shards = new ServedShards();
+    final ShardRequests requests;
+    final OwnedShards owned;
     final IntervalTimer nextReview;
     final IntervalTimer nextComparison;
 
@@ -47,8 +47,8 @@ final class LoopContext {
         this.status = status;
         this.clock = clock;
         this.nanoTime = nanoTime;
-        requests = new RosterRequests(rosters, this::permit, failures, nanoTime);
-        owned = new OwnedRosters(rosters, requests, status, nanoTime);
+        requests = new ShardRequests(shards, this::permit, failures, nanoTime);
+        owned = new OwnedShards(shards, requests, status, nanoTime);
         nextReview = new IntervalTimer(nanoTime);
         nextComparison = new IntervalTimer(nanoTime);
     }
@@ -61,7 +61,7 @@ final class LoopContext {
         return instances.gate().permit();
     }
 
-    /** Makes the loop compare its rosters with the store after this time at the latest. */
+    /** Makes the loop compare its shards with the store after this time at the latest. */
     void compareWithin(long millis) {
         nextComparison.shortenTo(0);
         nextReview.shortenTo(millis);

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.instances.Permit;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import java.util.Collection;
@@ -41,13 +41,13 @@ final class RelayScheduler {
         return workers.stream().allMatch(named::offer);
     }
 
-    /** Applies rows of the outbox to their rosters. {@code isReview} says whether a review came first in this step. */
+    /** Applies rows of the outbox to their shards. {@code isReview} says whether a review came first in this step. */
     void runIfDue(boolean isReview, Permit permit) {
         // Wake-up calls can get lost, so the relay also passes over the whole outbox, page by page. It reads a page
         // only after the saves of a review, because those delete the rows that are applied already
         if (isReview && relay.untilPass() == 0) {
             context.nextReview.shortenTo(
-                    relay.continuePass(context.owned.findMarks(context.rosters.own(), permit), context.requests));
+                    relay.continuePass(context.owned.findVersions(context.shards.own(), permit), context.requests));
         }
         boolean hasRelayed = relayNamed(namedAlone, permit);
         hasRelayed |= relayNamed(namedInBatches, permit);
@@ -62,10 +62,10 @@ final class RelayScheduler {
         if (named.drainTo(workers) == 0) {
             return false;
         }
-        Set<RosterId> ids = workers.stream().map(WorkerId::roster).collect(Collectors.toSet());
-        ids.retainAll(context.rosters.own());
+        Set<ShardId> ids = workers.stream().map(WorkerId::shard).collect(Collectors.toSet());
+        ids.retainAll(context.shards.own());
         context.nextReview.shortenTo(
-                relay.applyWorkers(workers, context.owned.findMarks(ids, permit), context.requests));
+                relay.applyWorkers(workers, context.owned.findVersions(ids, permit), context.requests));
         return true;
     }
 }

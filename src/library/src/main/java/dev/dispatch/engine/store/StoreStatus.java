@@ -2,7 +2,7 @@ package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.model.SaveLog.Summary;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.time.Daemons;
 import dev.dispatch.settings.DispatchProperties.Acknowledge;
 import java.time.Duration;
@@ -24,7 +24,7 @@ public final class StoreStatus {
     private static final Logger log = LoggerFactory.getLogger(StoreStatus.class);
 
     /**
-     * The position of a roster's last change at some time. Until the store reaches that position, a change is at least
+     * The position of a shard's last change at some time. Until the store reaches that position, a change is at least
      * this old.
      */
     private record Sample(long end, long at) {}
@@ -36,7 +36,7 @@ public final class StoreStatus {
     private volatile boolean thinsOutTurns;
 
     private final Runnable errors;
-    private Map<RosterId, Sample> samples = new HashMap<>();
+    private Map<ShardId, Sample> samples = new HashMap<>();
 
     private volatile long unsaved;
     private volatile int rejected;
@@ -118,7 +118,7 @@ public final class StoreStatus {
         outages.abortStalledStatement(answersSince, abort -> Daemons.start("worker-store-abort", abort));
     }
 
-    /** Says that rosters of this instance wait in the store until the heaps have room; null if none does. */
+    /** Says that shards of this instance wait in the store until the heaps have room; null if none does. */
     public @Nullable String heapShortage() {
         return heapShortage;
     }
@@ -139,10 +139,10 @@ public final class StoreStatus {
         thinsOutTurns = thinsOut;
     }
 
-    /** Takes the summaries of all rosters that may have unsaved changes. Only the thread of the loop calls it. */
-    void report(Map<RosterId, Summary> rosters, long now) {
-        Map<RosterId, Sample> next = new HashMap<>();
-        rosters.forEach((id, summary) -> {
+    /** Takes the summaries of all shards that may have unsaved changes. Only the thread of the loop calls it. */
+    void report(Map<ShardId, Summary> shards, long now) {
+        Map<ShardId, Sample> next = new HashMap<>();
+        shards.forEach((id, summary) -> {
             if (summary.unsaved() > 0) {
                 Sample last = samples.get(id);
                 long saved = summary.stored().number();
@@ -150,9 +150,9 @@ public final class StoreStatus {
             }
         });
         samples = next;
-        rejected = rosters.values().stream().mapToInt(Summary::rejected).sum();
+        rejected = shards.values().stream().mapToInt(Summary::rejected).sum();
         unsaved =
-                rejected + rosters.values().stream().mapToLong(Summary::unsaved).sum();
+                rejected + shards.values().stream().mapToLong(Summary::unsaved).sum();
         unsavedSince = next.values().stream().mapToLong(Sample::at).min().orElse(Long.MIN_VALUE);
     }
 

@@ -1,16 +1,16 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.cluster.RosterRequests;
-import dev.dispatch.engine.cluster.RosterRequests.Answers;
-import dev.dispatch.engine.cluster.protocol.RosterQuery;
+import dev.dispatch.engine.cluster.ShardRequests;
+import dev.dispatch.engine.cluster.ShardRequests.Answers;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.cluster.protocol.ShardQuery;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.mailbox.Erasure;
 import dev.dispatch.engine.model.query.Order;
 import dev.dispatch.engine.model.query.Search;
 import dev.dispatch.engine.model.query.Search.Result;
 import dev.dispatch.engine.model.query.Selection;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the table usable. It opens the table again after a failure, and has the rosters saved again if the table has
+ * Keeps the table usable. It opens the table again after a failure, and has the shards saved again if the table has
  * lost rows, for example because somebody has deleted its file. It notices such a loss by reading one row that the
  * table must have: the canary.
  */
@@ -35,10 +35,10 @@ final class TableMaintenance {
 
     private static final long INTERVAL_MILLIS = 1_000;
 
-    private static final RosterQuery.FindHits FIRST_WORKER =
-            new RosterQuery.FindHits(new Search(Selection.ALL, Order.BY_NAME).taking(1, Search.Detail.SHORT_KEY));
+    private static final ShardQuery.FindHits FIRST_WORKER =
+            new ShardQuery.FindHits(new Search(Selection.ALL, Order.BY_NAME).taking(1, Search.Detail.SHORT_KEY));
 
-    /** How long to wait for a roster. It is short, because no call is saved meanwhile. */
+    /** How long to wait for a shard. It is short, because no call is saved meanwhile. */
     private static final long TIMEOUT_MILLIS = 250;
 
     private static final Logger log = LoggerFactory.getLogger(TableMaintenance.class);
@@ -46,13 +46,13 @@ final class TableMaintenance {
     private final LoopContext context;
     private final IntervalTimer next;
 
-    /** The rosters whose rows the store has lost, and that do not know yet that they must save all their workers. */
-    private final Set<RosterId> needFullSave = new TreeSet<>();
+    /** The shards whose rows the store has lost, and that do not know yet that they must save all their workers. */
+    private final Set<ShardId> needFullSave = new TreeSet<>();
 
     private boolean isOpen;
     private boolean isRequested = true;
 
-    /** Whether the store has lost rows, and {@link #needFullSave} does not name their rosters yet. */
+    /** Whether the store has lost rows, and {@link #needFullSave} does not name their shards yet. */
     private boolean hasLostRows;
 
     /** A row of the last save, or another one that the store had. */
@@ -65,7 +65,7 @@ final class TableMaintenance {
     private @Nullable Row canary;
 
     /** Where to look for a canary next, while this instance has saved nothing. */
-    private final Deque<RosterId> candidates = new ArrayDeque<>();
+    private final Deque<ShardId> candidates = new ArrayDeque<>();
 
     TableMaintenance(LoopContext context) {
         this.context = context;
@@ -92,29 +92,29 @@ final class TableMaintenance {
     }
 
     /**
-     * Maintains the table. If it has lost rows, the affected rosters must save all their workers again. Returns whether
-     * there are such rosters.
+     * Maintains the table. If it has lost rows, the affected shards must save all their workers again. Returns whether
+     * there are such shards.
      */
     boolean run() {
         maintain(context.owned.loaded());
         if (needFullSave.isEmpty()) {
             return false;
         }
-        context.compareWithin(0); // the store may have lost the marks, too
-        Answers<RosterId, Boolean> answers = context.requests.ask(
-                needFullSave, id -> new RosterRequests.Request<>(id, new SaveCommand.RequireFullSave()));
+        context.compareWithin(0); // the store may have lost the versions, too
+        Answers<ShardId, Boolean> answers = context.requests.ask(
+                needFullSave, id -> new ShardRequests.Request<>(id, new SaveCommand.RequireFullSave()));
         needFullSave.removeAll(answers.given().keySet());
         needFullSave.removeAll(answers.absent());
         return true;
     }
 
-    /** Whether a roster has yet to answer the demand for a full save. */
-    boolean awaitsRosters() {
+    /** Whether a shard has yet to answer the demand for a full save. */
+    boolean awaitsShards() {
         return !needFullSave.isEmpty();
     }
 
-    /** Opens the table, and checks the rows of these rosters. An instance without a permit passes no rosters. */
-    void maintain(Set<RosterId> loaded) {
+    /** Opens the table, and checks the rows of these shards. An instance without a permit passes no shards. */
+    void maintain(Set<ShardId> loaded) {
         next.restart(INTERVAL_MILLIS);
         FencedTable table = context.table;
         table.database().maintainConnections(() -> table.createsFile(context.owned.ids()), this::fileReplaced);
@@ -140,12 +140,12 @@ final class TableMaintenance {
 
     // The canary
 
-    void noteSave(RosterId id, WorkerSnapshot worker) {
+    void noteSave(ShardId id, WorkerSnapshot worker) {
         latest = canaryOf(id, worker);
     }
 
     /** Keeps only what tells the age of a row, because another instance may erase the worker. */
-    private static Row canaryOf(RosterId id, WorkerSnapshot worker) {
+    private static Row canaryOf(ShardId id, WorkerSnapshot worker) {
         WorkerEntry age = new WorkerEntry(
                 new byte[0], Deadline.planned(0, 0), worker.entry().version());
         return new Row(
@@ -159,8 +159,8 @@ final class TableMaintenance {
         canary = canary != null && canary.worker().name().equals(erasure.name()) ? null : canary;
     }
 
-    void noteLoad(RosterId id, WorkerRoster roster) {
-        if (roster.size() > 0) {
+    void noteLoad(ShardId id, Shard shard) {
+        if (shard.size() > 0) {
             candidates.addFirst(id);
         }
     }
@@ -175,38 +175,38 @@ final class TableMaintenance {
      * Whether the store lacks a row that it had: somebody deleted it or restored a backup, or a replica that was behind
      * has taken over.
      */
-    private boolean isCanaryLost(Set<RosterId> loaded) {
+    private boolean isCanaryLost(Set<ShardId> loaded) {
         boolean isLost = false;
-        if (canary != null && loaded.contains(canary.roster())) {
+        if (canary != null && loaded.contains(canary.shard())) {
             WorkerSnapshot saved = canary.worker();
             boolean isMissing = context.table
-                    .find(canary.roster(), saved.name())
+                    .find(canary.shard(), saved.name())
                     .map(row -> context.table.replaces(row, saved) && !context.table.replaces(saved, row))
                     .orElse(true);
             // The row of a worker that ended long ago proves nothing: it may be deleted at any time
             boolean isExpired = !saved.isAlive() && context.clock.millis() - saved.endedAt() > FencedTable.ENDS_MILLIS;
             isLost = isMissing && !isExpired;
             latest = isMissing || isExpired ? null : latest;
-        } else if (!loaded.isEmpty() && (latest == null || !loaded.contains(latest.roster()))) {
+        } else if (!loaded.isEmpty() && (latest == null || !loaded.contains(latest.shard()))) {
             latest = findSaved(loaded);
         }
         canary = latest;
         return isLost;
     }
 
-    /** Looks for any stored worker. Each call tries one more roster. */
-    private @Nullable Row findSaved(Set<RosterId> loaded) {
+    /** Looks for any stored worker. Each call tries one more shard. */
+    private @Nullable Row findSaved(Set<ShardId> loaded) {
         candidates.retainAll(loaded);
         if (candidates.isEmpty()) {
             candidates.addAll(loaded);
         }
-        RosterId id = candidates.removeFirst();
-        Result first = context.rosters
+        ShardId id = candidates.removeFirst();
+        Result first = context.shards
                 .submit(id, FIRST_WORKER)
                 .toCompletableFuture()
                 .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> {
-                    log.debug("{} did not answer; the next check asks another roster", id, failure);
+                    log.debug("{} did not answer; the next check asks another shard", id, failure);
                     return null;
                 })
                 .join();

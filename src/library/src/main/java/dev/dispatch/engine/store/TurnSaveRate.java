@@ -2,14 +2,14 @@ package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.engine.model.SaveLog.Summary;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Decides when the store gets the results of frequent turns, which rosters defer: within a second, unless that would
+ * Decides when the store gets the results of frequent turns, which shards defer: within a second, unless that would
  * exceed 1,000 rows or 1 MB a second in all kinds together. It is a token bucket. If it never allows a save,
  * {@link SaveLog#SAVE_PERIOD_MILLIS} still holds. Not thread-safe.
  */
@@ -17,7 +17,7 @@ final class TurnSaveRate {
     private static final long BYTES_PER_MILLI = 1_000;
 
     /** A little less than the time between two reviews. */
-    private static final long INTERVAL_MILLIS = RosterReview.INTERVAL_MILLIS - 100;
+    private static final long INTERVAL_MILLIS = ShardReview.INTERVAL_MILLIS - 100;
 
     /**
      * Enough credit to catch up after a stall. An instance below the rate defers at most a quarter of a period's turns,
@@ -40,8 +40,8 @@ final class TurnSaveRate {
         this.decidedAt = nanoTime.getAsLong();
     }
 
-    /** The rosters whose deferred changes should be saved now. */
-    List<RosterId> chooseDue(Map<RosterId, Summary> summaries) {
+    /** The shards whose deferred changes should be saved now. */
+    List<ShardId> chooseDue(Map<ShardId, Summary> summaries) {
         long elapsed = TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - decidedAt);
         if (elapsed < INTERVAL_MILLIS) {
             return List.of();
@@ -59,7 +59,7 @@ final class TurnSaveRate {
         }
         credit -= cost;
         return summaries.entrySet().stream()
-                .filter(roster -> roster.getValue().deferred() > 0)
+                .filter(shard -> shard.getValue().deferred() > 0)
                 .map(Map.Entry::getKey)
                 .sorted()
                 .toList();

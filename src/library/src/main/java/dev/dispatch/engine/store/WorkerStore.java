@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store;
 
 import com.hazelcast.core.HazelcastInstance;
-import dev.dispatch.engine.cluster.Rosters;
+import dev.dispatch.engine.cluster.Shards;
 import dev.dispatch.engine.cluster.heap.HeapBudget;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
@@ -54,7 +54,7 @@ import org.springframework.util.ErrorHandler;
 
 /**
  * The store of an application. It connects the tables, the outbox and the {@link CommitLoop}, which loads and saves the
- * rosters of this instance.
+ * shards of this instance.
  *
  * <p>The engine calls {@link #open}, {@link #connect} and {@link #start} in this order, and at the end {@link #stop}
  * and {@link #close}.
@@ -65,7 +65,7 @@ public final class WorkerStore {
 
     /** What the store needs of each kind, by its name. The maps may grow while the store runs. */
     public record Kinds(
-            Map<String, Rosters> rosters,
+            Map<String, Shards> shards,
             Map<String, ? extends OutboxRelay.Kind> relayed,
             Map<String, Duration> keepEnded) {}
 
@@ -225,7 +225,7 @@ public final class WorkerStore {
     }
 
     private void wakeOwners(Set<WorkerId> workers) {
-        kinds.rosters().values().stream().findAny().ifPresent(any -> new RelayNotifier(any).wake(workers));
+        kinds.shards().values().stream().findAny().ifPresent(any -> new RelayNotifier(any).wake(workers));
     }
 
     /** For an isolated test, which must not fence others that have the same kinds in this store. */
@@ -285,7 +285,7 @@ public final class WorkerStore {
     /** Begins to load and save workers, and to apply the rows of the outbox. */
     public void start() {
         table.setKinds(kinds.keepEnded());
-        commitLoop().serve(kinds.rosters());
+        commitLoop().serve(kinds.shards());
         commitLoop().start();
     }
 
@@ -313,7 +313,7 @@ public final class WorkerStore {
         return status;
     }
 
-    /** Blocks until the rosters of this instance are loaded, or until {@link CommitLoop#awaitLoaded} gives up. */
+    /** Blocks until the shards of this instance are loaded, or until {@link CommitLoop#awaitLoaded} gives up. */
     public void awaitLoaded() {
         commitLoop().awaitLoaded();
     }
@@ -327,7 +327,7 @@ public final class WorkerStore {
     /** Loads the workers again, as other tests have left them. If changes cannot be saved, all stay in memory. */
     public void resume() {
         if (awaitSaved()) {
-            kinds.rosters().values().forEach(kind -> kind.unloadLocal().join());
+            kinds.shards().values().forEach(kind -> kind.unloadLocal().join());
             commitLoop().awaitLoaded();
         }
         commitLoop().setPaused(false);
@@ -339,7 +339,7 @@ public final class WorkerStore {
         do {
             commitLoop()
                     .awaitLoaded(); // waits for a whole review, so the relay has ended, and queued changes are saved
-            if (kinds.rosters().values().stream()
+            if (kinds.shards().values().stream()
                             .mapToLong(WorkerStore::queueUnsaved)
                             .sum()
                     == 0) {
@@ -349,8 +349,8 @@ public final class WorkerStore {
         return false;
     }
 
-    /** Queues the results of frequent turns too, and returns how many rosters need a save. */
-    private static long queueUnsaved(Rosters kind) {
+    /** Queues the results of frequent turns too, and returns how many shards need a save. */
+    private static long queueUnsaved(Shards kind) {
         return kind
                 .submit(kind.own(), new SaveCommand.QueueDeferredChanges())
                 .toCompletableFuture()

@@ -2,7 +2,7 @@ package dev.dispatch.engine.testkit;
 
 import dev.dispatch.engine.call.FollowUpDelivery;
 import dev.dispatch.engine.call.watch.Watches;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.schedule.Timing;
 import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.turn.CurrentTurn;
@@ -16,9 +16,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
 
-/** The clock of a test, which moves only when the test says so. Runs the turns of its rosters in the calling thread. */
+/** The clock of a test, which moves only when the test says so. Runs the turns of its shards in the calling thread. */
 public final class ManualClock {
-    private final List<ManualRoster<?>> rosters = new CopyOnWriteArrayList<>();
+    private final List<ManualShard<?>> shards = new CopyOnWriteArrayList<>();
     private final List<Watches> watches = new CopyOnWriteArrayList<>();
     private final FollowUpDelivery followUps = new FollowUpDelivery(this::findKind, this::now);
     private volatile long now;
@@ -27,8 +27,8 @@ public final class ManualClock {
         this.now = Timing.ceilMillis(start); // as deadlines are, which a test may count from the start
     }
 
-    void add(ManualRoster<?> roster) {
-        rosters.add(roster);
+    void add(ManualShard<?> shard) {
+        shards.add(shard);
     }
 
     /** Makes {@link #pass} and {@link #step} run the listeners of a kind. */
@@ -36,18 +36,18 @@ public final class ManualClock {
         watches.add(ofKind);
     }
 
-    List<ManualRoster<?>> rosters() {
-        return rosters;
+    List<ManualShard<?>> shards() {
+        return shards;
     }
 
     /** Names a kind that has no bean. */
     String nextKindName() {
-        return rosters.isEmpty() ? "test" : "test-" + (rosters.size() + 1);
+        return shards.isEmpty() ? "test" : "test-" + (shards.size() + 1);
     }
 
-    private @Nullable ManualRoster<?> findKind(String name) {
-        return rosters.stream()
-                .filter(roster -> roster.kind().name().equals(name))
+    private @Nullable ManualShard<?> findKind(String name) {
+        return shards.stream()
+                .filter(shard -> shard.kind().name().equals(name))
                 .findAny()
                 .orElse(null);
     }
@@ -57,7 +57,7 @@ public final class ManualClock {
      * this one.
      */
     public void requireOwnTurn() {
-        if (CurrentTurn.isPresent() && rosters.stream().noneMatch(ManualRoster::isTakingTurns)) {
+        if (CurrentTurn.isPresent() && shards.stream().noneMatch(ManualShard::isTakingTurns)) {
             throw new AssertionError(
                     "afterTurn needs both kinds on one clock; pass one TestWorkers to the constructor of the other");
         }
@@ -79,7 +79,7 @@ public final class ManualClock {
         propagateChanges(); // the test may have made room in a mailbox
         for (long next = nextDueAt(); next <= end; next = nextDueAt()) {
             now = Math.max(now().toEpochMilli(), next);
-            rosters.forEach(roster -> roster.takeDueTurns(Integer.MAX_VALUE));
+            shards.forEach(shard -> shard.takeDueTurns(Integer.MAX_VALUE));
             propagateChanges();
         }
         now = end;
@@ -91,34 +91,33 @@ public final class ManualClock {
         now = Timing.ceilMillis(now().plus(time));
     }
 
-    /** Runs the oldest due turn or message of a roster, and returns false if none is due. */
-    public boolean step(ManualRoster<?> roster) {
+    /** Runs the oldest due turn or message of a shard, and returns false if none is due. */
+    public boolean step(ManualShard<?> shard) {
         propagateChanges();
-        boolean hasRun = roster.takeDueTurns(1);
+        boolean hasRun = shard.takeDueTurns(1);
         propagateChanges();
         return hasRun;
     }
 
     /** Delivers the follow-ups of all kinds, and then runs the listeners of their watches. */
     private void propagateChanges() {
-        for (ManualRoster<?> roster : rosters) {
+        for (ManualShard<?> shard : shards) {
             FollowUpDelivery.Progress progress;
             do {
-                progress = followUps.deliver(new RosterId(roster.kind().name(), ManualRoster.KEY));
+                progress = followUps.deliver(new ShardId(shard.kind().name(), ManualShard.KEY));
             } while (progress == FollowUpDelivery.Progress.ADVANCED);
         }
         watches.forEach(Watches::readNow);
     }
 
     private long nextDueAt() {
-        return rosters.stream().mapToLong(ManualRoster::nextDueAt).min().orElse(Deadline.NEVER);
+        return shards.stream().mapToLong(ManualShard::nextDueAt).min().orElse(Deadline.NEVER);
     }
 
     /** Returns an action that resets the time and all workers to their present state, and closes later watches. */
     Runnable savepoint() {
         long then = now;
-        List<Runnable> savepoints =
-                rosters.stream().map(ManualRoster::savepoint).toList();
+        List<Runnable> savepoints = shards.stream().map(ManualShard::savepoint).toList();
         List<Runnable> watchesThen = watches.stream().map(Watches::savepoint).toList();
         return () -> {
             now = then;

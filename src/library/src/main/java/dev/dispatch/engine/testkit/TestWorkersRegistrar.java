@@ -78,7 +78,7 @@ public final class TestWorkersRegistrar implements ImportBeanDefinitionRegistrar
 
     private static Workers<?> workers(WorkerKind<?> kind, ManualClock clock, Events events) {
         Workers<?> workers =
-                newTestWorkers(new ManualRoster<>(kind, clock, new WorkerEventPublisher(events.publisher())));
+                newTestWorkers(new ManualShard<>(kind, clock, new WorkerEventPublisher(events.publisher())));
         if (kind.isRecurring()) {
             new JobReconciler(workers, kind.jobNames(), Map::of, clock::now).run();
         }
@@ -86,11 +86,11 @@ public final class TestWorkersRegistrar implements ImportBeanDefinitionRegistrar
     }
 
     /** The constructor is private, as it takes a type of the engine. */
-    private static Workers<?> newTestWorkers(ManualRoster<?> roster) {
+    private static Workers<?> newTestWorkers(ManualShard<?> shard) {
         try {
-            return BeanUtils.instantiateClass(TestWorkers.class.getDeclaredConstructor(ManualRoster.class), roster);
+            return BeanUtils.instantiateClass(TestWorkers.class.getDeclaredConstructor(ManualShard.class), shard);
         } catch (NoSuchMethodException e) {
-            throw new LinkageError("TestWorkers takes no roster", e);
+            throw new LinkageError("TestWorkers takes no shard", e);
         }
     }
 
@@ -101,7 +101,7 @@ public final class TestWorkersRegistrar implements ImportBeanDefinitionRegistrar
     static class OneInstance implements WorkerInstances {
         @Override
         public String ownName() {
-            return ManualRoster.INSTANCE;
+            return ManualShard.INSTANCE;
         }
 
         @Override

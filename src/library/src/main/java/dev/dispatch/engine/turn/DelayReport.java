@@ -15,7 +15,7 @@ final class DelayReport {
 
     private final String kind;
     private final ReplicatingClient client;
-    private final RosterLinks links;
+    private final ShardLinks links;
     private final TurnExecutor executor;
     private final KindMetrics metrics;
 
@@ -27,7 +27,7 @@ final class DelayReport {
 
     private volatile Optional<Delay> delay = Optional.empty();
 
-    DelayReport(String kind, ReplicatingClient client, RosterLinks links, TurnExecutor executor, KindMetrics metrics) {
+    DelayReport(String kind, ReplicatingClient client, ShardLinks links, TurnExecutor executor, KindMetrics metrics) {
         this.kind = kind;
         this.client = client;
         this.links = links;

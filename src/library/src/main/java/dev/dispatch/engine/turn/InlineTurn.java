@@ -23,7 +23,7 @@ public record InlineTurn(TurnResult result, List<Throwable> thrown) {
     /**
      * Runs one attempt of each worker, in order.
      *
-     * @param due the workers that an exchange has handed out
+     * @param due the workers that a poll has handed out
      * @param withdrawn the tokens of attempts that must not begin; an earlier turn may add to this set
      */
     public static <S> List<InlineTurn> runAll(

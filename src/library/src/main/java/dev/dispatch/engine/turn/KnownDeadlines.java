@@ -1,11 +1,11 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.Exchange;
-import dev.dispatch.engine.turn.limits.ExchangeRounds;
+import dev.dispatch.engine.model.value.Poll;
+import dev.dispatch.engine.turn.limits.PollRounds;
 
 /**
- * What a roster has said about its due turns, in its answers, announcements and sweeps. Only the thread of the
+ * What a shard has said about its due turns, in its answers, announcements and sweeps. Only the thread of the
  * {@link TurnLoop} uses it.
  */
 final class KnownDeadlines {
@@ -14,20 +14,20 @@ final class KnownDeadlines {
     private boolean hasDueSuspect;
 
     /**
-     * The earliest deadline that the roster has announced since the last exchange began. An announcement can overtake
-     * the answer.
+     * The earliest deadline that the shard has announced since the last poll began. An announcement can overtake the
+     * answer.
      */
     private long announcedAt = Deadline.NEVER;
 
     private long oldestAnnouncedAt = Deadline.NEVER;
 
-    /** Since when the oldest due turn has waited in the roster, as the last answer said. */
+    /** Since when the oldest due turn has waited in the shard, as the last answer said. */
     private long waitingSince = Deadline.NEVER;
 
-    /** Since when a turn is known to be due, if the roster has not answered since then. */
+    /** Since when a turn is known to be due, if the shard has not answered since then. */
     private long unansweredSince = Deadline.NEVER;
 
-    /** A roster gets an extra round for the work that a caller has just asked for; see {@link ExchangeRounds}. */
+    /** A shard gets an extra round for the work that a caller has just asked for; see {@link PollRounds}. */
     private long nextExtraRoundAt = Deadline.NEVER;
 
     private long lastExtraRoundAt;
@@ -50,12 +50,12 @@ final class KnownDeadlines {
         return nextExtraRoundAt;
     }
 
-    /** Orders the rosters. Unlike {@link #nextTurnAt}, it keeps a past time, so that urgent work goes first. */
+    /** Orders the shards. Unlike {@link #nextTurnAt}, it keeps a past time, so that urgent work goes first. */
     long oldestDeadline() {
         return Math.min(nextTurnAt, oldestAnnouncedAt);
     }
 
-    /** When an exchange that skips the backlog can get an attempt for which a caller waits. */
+    /** When a poll that skips the backlog can get an attempt for which a caller waits. */
     long nextCallAt() {
         return nextCallAt;
     }
@@ -65,19 +65,19 @@ final class KnownDeadlines {
         return hasDueSuspect;
     }
 
-    /** How long the oldest due turn has waited in the roster, in milliseconds. Must be called about once a second. */
+    /** How long the oldest due turn has waited in the shard, in milliseconds. Must be called about once a second. */
     long sampleWait(boolean isOwn, long now) {
         unansweredSince = isOwn && nextTurnAt <= now ? Math.min(unansweredSince, now) : Deadline.NEVER;
         return isOwn ? now - Math.min(now, Math.min(waitingSince, unansweredSince)) : 0;
     }
 
-    /** The answer to the exchange that begins now covers all earlier announcements. */
-    void onExchange() {
+    /** The answer to the poll that begins now covers all earlier announcements. */
+    void onPoll() {
         oldestAnnouncedAt = Deadline.NEVER;
         announcedAt = Deadline.NEVER;
     }
 
-    void onAnswer(Exchange.Answer answer) {
+    void onAnswer(Poll.Answer answer) {
         nextTurnAt = Math.min(answer.nextTurnAt(), announcedAt);
         nextCallAt = answer.nextCallAt();
         hasDueSuspect = answer.hasSuspect();

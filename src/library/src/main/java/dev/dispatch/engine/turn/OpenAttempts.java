@@ -13,10 +13,10 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The attempts that one roster has handed to this instance, and that have no result yet. Some run, and the others are
+ * The attempts that one shard has handed to this instance, and that have no result yet. Some run, and the others are
  * still queued. Only the thread of the {@link TurnLoop} calls the methods.
  *
- * <p>The methods that remove attempts without a result return whether they have removed any, because the roster must
+ * <p>The methods that remove attempts without a result return whether they have removed any, because the shard must
  * then be told.
  */
 final class OpenAttempts {
@@ -32,7 +32,7 @@ final class OpenAttempts {
      */
     private final List<RunningTurn<?>> turns = new ArrayList<>();
 
-    /** The tokens of attempts that have ended, but that the roster must still count as running. */
+    /** The tokens of attempts that have ended, but that the shard must still count as running. */
     private final List<Long> parked = new ArrayList<>();
 
     private int size;
@@ -142,7 +142,7 @@ final class OpenAttempts {
         return hasRemoved;
     }
 
-    /** Cancels or interrupts the attempts whose results the roster would refuse. */
+    /** Cancels or interrupts the attempts whose results the shard would refuse. */
     boolean revoke(long[] tokens) {
         if (tokens.length == 0) {
             return false;

@@ -1,23 +1,23 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.Exchange;
+import dev.dispatch.engine.model.value.Poll;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The results that a roster has not confirmed, in their order. Only the thread of the {@link TurnLoop} uses it. */
+/** The results that a shard has not confirmed, in their order. Only the thread of the {@link TurnLoop} uses it. */
 final class ResultBuffer {
     /** A result, with its {@link RunningTurn#messageRetryMillis}. */
     private record BufferedResult(TurnResult result, long retryMillis) {
         /**
-         * If the wall clock steps back, the roster moves the retries that it knows. This one would keep its old time,
+         * If the wall clock steps back, the shard moves the retries that it knows. This one would keep its old time,
          * and block its mailbox for as long as the step.
          */
         TurnResult sentAt(long now) {
             long retryAt = now + retryMillis;
-            boolean hasSteppedBack = retryMillis >= 0 && result.next().at() - retryAt > Exchange.MIN_CLOCK_STEP_MILLIS;
+            boolean hasSteppedBack = retryMillis >= 0 && result.next().at() - retryAt > Poll.MIN_CLOCK_STEP_MILLIS;
             return hasSteppedBack ? result.retriedAt(retryAt) : result;
         }
     }

@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  * code, and computes the result: the new state with its next deadline, the end of the worker, or the time of a retry.
  * The {@link TurnTask} has the rules that differ between a scheduled turn and a message.
  *
- * <p>The attempt changes no roster. The worker sees this object as its {@link Turn}, but what it asks for is only
- * collected, and becomes part of the result. The {@link TurnLoop} carries that result to the roster, which accepts all
+ * <p>The attempt changes no shard. The worker sees this object as its {@link Turn}, but what it asks for is only
+ * collected, and becomes part of the result. The {@link TurnLoop} carries that result to the shard, which accepts all
  * of it or nothing.
  *
  * <p>The attempt runs in one thread. Other threads stop it through its {@link #control}. If the attempt has a
@@ -71,7 +71,7 @@ final class RunningTurn<S> implements Turn {
     OutboxCheck outboxCheck;
 
     private final WorkerKind<S> kind;
-    private final int rosterKey;
+    private final int shardKey;
     private final WorkerSnapshot worker;
     private final WorkerEntry entry;
     private final WorkerEntry.Attempt attempt;
@@ -103,7 +103,7 @@ final class RunningTurn<S> implements Turn {
      */
     RunningTurn(
             WorkerKind<S> kind,
-            int rosterKey,
+            int shardKey,
             WorkerSnapshot worker,
             Set<Long> withdrawn,
             LongFunction<Optional<UsedKey>> storedKey,
@@ -112,7 +112,7 @@ final class RunningTurn<S> implements Turn {
             @Nullable RunningTurn<S> first) {
         this.first = first == null ? this : first;
         this.control = first == null ? new AttemptControl() : first.control;
-        this.rosterKey = rosterKey;
+        this.shardKey = shardKey;
         this.kind = kind;
         this.worker = worker;
         this.entry = worker.entry();
@@ -185,7 +185,7 @@ final class RunningTurn<S> implements Turn {
             requests.close();
             kind.codec().otherVersions().addWait(name(), task.identity(), entry.state(), e.getMessage());
             awaitOtherVersion(e.getMessage());
-        } catch (Throwable failure) { // also an Error, because the roster must learn how each attempt has ended
+        } catch (Throwable failure) { // also an Error, because the shard must learn how each attempt has ended
             fail(CauseChain.of(failure));
         }
         return failedWith;
@@ -270,7 +270,7 @@ final class RunningTurn<S> implements Turn {
                     task.identity(),
                     Integer.toString(followUps.size()),
                     row.operation().name(),
-                    row.roster().kind(),
+                    row.shard().kind(),
                     row.name());
             followUps.add(new FollowUp(StableId.of(source), name(), row));
         }
@@ -292,7 +292,7 @@ final class RunningTurn<S> implements Turn {
         end(causes.isOutOfMemory() ? new Ending(Outcome.OUT_OF_MEMORY, ending.next(), text) : ending, null, null);
     }
 
-    /** Sets the result. It names the token of the attempt, so that the roster can refuse an outdated one. */
+    /** Sets the result. It names the token of the attempt, so that the shard can refuse an outdated one. */
     private void end(Ending ending, byte @Nullable [] state, TurnResult.@Nullable Effects effects) {
         control.end();
         CurrentTurn.exit();
@@ -391,7 +391,7 @@ final class RunningTurn<S> implements Turn {
         WorkerSnapshot same =
                 new WorkerSnapshot(name(), after, worker.enlistedAt(), worker.turns(), worker.nextTurnAt(), 0, null);
         RunningTurn<S> follower =
-                new RunningTurn<>(kind, rosterKey, same, withdrawn, next.storedKey(), clock, nanoTime, first);
+                new RunningTurn<>(kind, shardKey, same, withdrawn, next.storedKey(), clock, nanoTime, first);
         follower.pipeline = pipeline;
         follower.hasSkippedBacklog = hasSkippedBacklog;
         follower.earlierNanos = attemptNanos();
@@ -400,7 +400,7 @@ final class RunningTurn<S> implements Turn {
     }
 
     /**
-     * Whether the result has removed its message, and has left the schedule alone. Otherwise the roster decides what is
+     * Whether the result has removed its message, and has left the schedule alone. Otherwise the shard decides what is
      * next.
      */
     private boolean keepsCourse() {
@@ -540,8 +540,8 @@ final class RunningTurn<S> implements Turn {
         return attempt.trace();
     }
 
-    int rosterKey() {
-        return rosterKey;
+    int shardKey() {
+        return shardKey;
     }
 
     long token() {

@@ -26,7 +26,7 @@ import org.springframework.util.ReflectionUtils;
 /**
  * Runs the turns of one kind on other threads, within four limits: the number of threads, the {@linkplain PoolLimit
  * connection pools}, the {@linkplain HeapThrottle heap} and the {@linkplain RateLimit rate}. It tells the
- * {@link TurnLoop} how many more turns fit, so that the others stay in their rosters.
+ * {@link TurnLoop} how many more turns fit, so that the others stay in their shards.
  *
  * <p>Turns wait in one queue. Short turns share a few threads, because waking a thread costs more than such a turn.
  * While turns are queued, the number of threads grows up to the limit of the kind.
@@ -40,7 +40,7 @@ final class TurnExecutor {
     /** While turns wait for threads that can still be added, the number of threads grows at this interval. */
     private static final long GROW_MILLIS = 2;
 
-    /** The queue may hold this much work while all threads are busy, so that each exchange can carry more turns. */
+    /** The queue may hold this much work while all threads are busy, so that each poll can carry more turns. */
     private static final double QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final int MAX_QUEUED = 8_000;
@@ -68,7 +68,7 @@ final class TurnExecutor {
     private final PoolLimit pools;
     private final HeapThrottle heap;
     private final @Nullable RateLimit<RunningTurn<?>> rate;
-    private final RosterLinks links;
+    private final ShardLinks links;
     private final LongSupplier nanoTime;
     private final Runnable wakeLoop;
     private final ThreadCleaner cleaner = new ThreadCleaner();
@@ -113,7 +113,7 @@ final class TurnExecutor {
             PoolLimit pools,
             HeapThrottle heap,
             @Nullable RateLimit<RunningTurn<?>> rate,
-            RosterLinks links,
+            ShardLinks links,
             LongSupplier nanoTime,
             Runnable wakeLoop) {
         this.kind = kind;
@@ -154,15 +154,15 @@ final class TurnExecutor {
     }
 
     /**
-     * Requests the save of a roster, and holds these turns back until the store has the mark with this number. The
+     * Requests the save of a shard, and holds these turns back until the store has the version with this number. The
      * store then knows that the turns begin. If one of them crashes all instances, the next load counts that crash.
      */
-    void submitAfterSave(List<? extends RunningTurn<?>> turns, int roster, long number, TurnStore store) {
+    void submitAfterSave(List<? extends RunningTurn<?>> turns, int shard, long number, TurnStore store) {
         long start = nanoTime.getAsLong();
-        store.requestSave(roster);
+        store.requestSave(shard);
         held.add(new HeldTurns(
                 turns,
-                () -> store.hasSaved(roster, number)
+                () -> store.hasSaved(shard, number)
                         || !store.isAnswering()
                         || nanoTime.getAsLong() - start > MAX_SAVE_WAIT_NANOS));
     }
@@ -272,7 +272,7 @@ final class TurnExecutor {
         }
         RunningTurn<?> follower = turn.follow();
         ended.add(turn);
-        if (follower == null && turn.isUrgent()) { // so one exchange carries the whole pipeline
+        if (follower == null && turn.isUrgent()) { // so one poll carries the whole pipeline
             wakeLoop.run();
         }
         return follower;
@@ -317,8 +317,8 @@ final class TurnExecutor {
     }
 
     /**
-     * The most turns that one exchange may ask for. A request reserves capacity until its answer. So all rosters get
-     * equal shares, and a roster that answers late does not delay the others.
+     * The most turns that one poll may ask for. A request reserves capacity until its answer. So all shards get equal
+     * shares, and a shard that answers late does not delay the others.
      */
     int share() {
         return (pools.limit() + queueCapacity()) / Math.max(1, links.size()) + 1;
@@ -403,7 +403,7 @@ final class TurnExecutor {
 
     /** Gives back the turns that have not begun. */
     void cancelQueued() {
-        links.forEach(RosterLink::cancelQueued);
+        links.forEach(ShardLink::cancelQueued);
         dropCancelled();
     }
 

@@ -10,19 +10,19 @@ import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.roster.Sender;
-import dev.dispatch.engine.model.value.Exchange;
-import dev.dispatch.engine.model.value.RosterEvents;
+import dev.dispatch.engine.model.value.Poll;
+import dev.dispatch.engine.model.value.ShardEvents;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.time.Loop;
 import dev.dispatch.engine.turn.limits.CallBudget;
-import dev.dispatch.engine.turn.limits.ExchangeRounds;
 import dev.dispatch.engine.turn.limits.HeapThrottle;
 import dev.dispatch.engine.turn.limits.Pipeline;
+import dev.dispatch.engine.turn.limits.PollRounds;
 import dev.dispatch.engine.turn.limits.RateLimit;
 import dev.dispatch.engine.turn.observation.GiveUpLog;
 import dev.dispatch.engine.turn.observation.KindMetrics;
-import dev.dispatch.engine.turn.observation.RosterEventListener;
+import dev.dispatch.engine.turn.observation.ShardEventListener;
 import dev.dispatch.engine.turn.pool.PoolGate;
 import dev.dispatch.engine.turn.pool.PoolLimit;
 import dev.dispatch.settings.DispatchProperties.Acknowledge;
@@ -46,29 +46,29 @@ import org.springframework.util.ErrorHandler;
 
 /**
  * Runs the turns and messages of one kind at this instance. No timer or thread belongs to a worker: its deadline is
- * data in its roster. Each instance has such a loop for each kind, which serves the rosters that the instance owns.
+ * data in its shard. Each instance has such a loop for each kind, which serves the shards that the instance owns.
  *
- * <p>The loop talks to a roster in <em>exchanges</em>. In one round trip, it delivers the results of earlier turns, and
- * gets the turns that are due. A turn takes this path:
+ * <p>The loop talks to a shard in <em>polls</em>. In one round trip, it delivers the results of earlier turns, and gets
+ * the turns that are due. A turn takes this path:
  *
  * <ol>
- *   <li>The loop sleeps until the next deadline, or until a roster {@linkplain #watcher announces} an earlier one, for
+ *   <li>The loop sleeps until the next deadline, or until a shard {@linkplain #watcher announces} an earlier one, for
  *       example because a worker was enlisted.
- *   <li>{@link #sendDueExchanges} asks each roster with a due worker for as many turns as this instance can take.
- *   <li>The roster marks those workers as running, and gives each attempt a fencing token. It answers when its backups
+ *   <li>{@link #sendDuePolls} asks each shard with a due worker for as many turns as this instance can take.
+ *   <li>The shard marks those workers as running, and gives each attempt a fencing token. It answers when its backups
  *       agree, so a turn begins only when the backups have the last result.
  *   <li>{@link #startTurns} passes each attempt to another thread. There, a {@link RunningTurn} reads the state, calls
  *       the worker, and computes the next deadline, or the time of a retry.
- *   <li>{@link #collectResults} buffers the result, and the next exchange carries it to the roster. The roster accepts
- *       it only if the token is still that of the worker's present attempt. A retry is only another deadline, so it
- *       begins at the first step. With a store, the {@code CommitLoop} saves the accepted result.
+ *   <li>{@link #collectResults} buffers the result, and the next poll carries it to the shard. The shard accepts it
+ *       only if the token is still that of the worker's present attempt. A retry is only another deadline, so it begins
+ *       at the first step. With a store, the {@code CommitLoop} saves the accepted result.
  * </ol>
  *
  * <p>A message takes the same path. If it comes from {@code Workers.call}, a caller waits for it. So it is
  * {@linkplain #fetchForCallers fetched} ahead of a backlog, and its {@linkplain #publishEvents reply} goes out after
  * the result is saved.
  *
- * <p>A failover reschedules nothing. The owner's exchanges name the processes of the cluster, and the roster ends the
+ * <p>A failover reschedules nothing. The owner's polls name the processes of the cluster, and the shard ends the
  * attempts of all others, so their turns are due again; see {@link #checkMembers}. A graceful stop moves the loop
  * through its {@link TurnPhases}.
  *
@@ -96,23 +96,23 @@ public final class TurnLoop<S> {
     private final InstantSource clock;
     private final KindMetrics metrics;
     private final ErrorHandler errors;
-    private final RosterEventListener listener;
+    private final ShardEventListener listener;
     private final Loop thread;
-    private final RosterLinks links;
+    private final ShardLinks links;
     private final TurnExecutor executor;
-    private final ExchangeRounds rounds = new ExchangeRounds();
+    private final PollRounds rounds = new PollRounds();
     private final CallBudget callBudget;
     private final GiveUpLog giveUps;
     private final TurnPhases phases;
     private final DelayReport delays;
 
-    /** The fencing token of the next attempt, by which its roster recognizes the result. */
+    /** The fencing token of the next attempt, by which its shard recognizes the result. */
     private long nextToken;
 
     private boolean hasStepFailed;
     private long activeAt;
     private long monitoredAt;
-    private long exchangeFailedAt;
+    private long pollFailedAt;
 
     // The cluster, as the last step saw it
 
@@ -146,7 +146,7 @@ public final class TurnLoop<S> {
             @Nullable RateLimit<RunningTurn<?>> rate,
             KindMetrics metrics,
             ErrorHandler errors,
-            RosterEventListener listener) {
+            ShardEventListener listener) {
         this.kind = kind;
         this.client = client;
         this.store = store;
@@ -157,7 +157,7 @@ public final class TurnLoop<S> {
         // Far from the tokens of other processes
         this.nextToken = client.instances().process().getMostSignificantBits() >>> 2;
         this.thread = new Loop("workers-" + kind.name(), () -> BatchScope.call(this::step), RECHECK_MILLIS, errors);
-        this.links = new RosterLinks(client.rosters(), thread, errors);
+        this.links = new ShardLinks(client.shards(), thread, errors);
         PoolLimit poolLimit = new PoolLimit(kind.name(), pools, kind.settings().limit(), clock);
         HeapThrottle heap = new HeapThrottle(kind.settings().limit(), freeHeap);
         this.executor = new TurnExecutor(kind, threads, poolLimit, heap, rate, links, client.nanoTime(), thread::wake);
@@ -171,29 +171,29 @@ public final class TurnLoop<S> {
 
     /** Does all that is due, and returns how long the loop may sleep, in milliseconds. */
     long step() {
-        if (hasStepFailed) { // the error may have dropped an exchange, or turns on their way to a thread
+        if (hasStepFailed) { // the error may have dropped a poll, or turns on their way to a thread
             links.invalidate();
-            links.forEach(RosterLink::resync);
+            links.forEach(ShardLink::resync);
             executor.cancelQueued();
         }
         hasStepFailed = true; // stays true if this step throws
-        thread.runTasks(); // the answers and announcements of rosters, and the requests of other threads
+        thread.runTasks(); // the answers and announcements of shards, and the requests of other threads
         long now = clock.millis();
         collectResults(now);
         long sleep = executor.startWaiting(now);
-        boolean mayFetch = checkGate() && !hasExchangeJustFailed(now);
+        boolean mayFetch = checkGate() && !hasPollJustFailed(now);
         sleep = Math.min(sleep, mayFetch ? stepWhileOpen(now) : stepWhileClosed(now));
         hasStepFailed = false;
         return Math.max(1, sleep);
     }
 
-    /** The usual step: the gate is open, which means that this instance may change rosters. */
+    /** The usual step: the gate is open, which means that this instance may change shards. */
     private long stepWhileOpen(long now) {
         checkMembers();
         checkClock(now);
         links.refresh(nextToken, now);
         monitor(now);
-        long sleep = sendDueExchanges(now);
+        long sleep = sendDuePolls(now);
         isIdle = links.isEmpty();
         phases.checkEnd(links::areIdle);
         if (Math.abs(now - activeAt) < 2 * MONITOR_MILLIS) { // a last update of the metrics sees that nothing runs
@@ -205,38 +205,37 @@ public final class TurnLoop<S> {
     // The way of a turn
 
     /**
-     * Sends an exchange to each roster that has due turns, or for which results are due. Waiting callers go first, and
-     * then the earliest deadline. Returns the milliseconds until the next exchange is due.
+     * Sends a poll to each shard that has due turns, or for which results are due. Waiting callers go first, and then
+     * the earliest deadline. Returns the milliseconds until the next poll is due.
      */
-    private long sendDueExchanges(long now) {
-        // An exchange costs about the same whatever it carries. So a busy kind batches them into rounds, and serves
+    private long sendDuePolls(long now) {
+        // A poll costs about the same whatever it carries. So a busy kind batches them into rounds, and serves
         // only what was due in the last round. A stopping instance does not wait for rounds
         long nextExtraRoundAt = links.advanceExtraRounds(now);
-        long dueBy =
-                phases.phase().isEnding() ? now : rounds.advance(links.nextExchangeAfter(rounds.lastRoundAt()), now);
+        long dueBy = phases.phase().isEnding() ? now : rounds.advance(links.nextPollAfter(rounds.lastRoundAt()), now);
 
         // The loop asks only for the turns that its threads, connection pools and rate allow. A backlog stays in the
-        // rosters. No roster gets more than its share of that capacity
+        // shards. No shard gets more than its share of that capacity
         boolean takesTurns = phases.phase().beginsAttempts() && !isKindPaused && !isSuspended;
         int capacity = takesTurns ? executor.capacity() : 0;
         int share = executor.share();
         if (takesTurns) {
             capacity = fetchForCallers(capacity, share, now);
         }
-        for (RosterLink link : links.byDeadline()) {
+        for (ShardLink link : links.byDeadline()) {
             if (link.mustDeliver(dueBy) || (link.canFetch(dueBy) && capacity > 0)) {
                 capacity -= fetch(link, Math.min(capacity, share), false, now);
             }
             activeAt = !link.isIdle() || link.hasDueTurns(now) ? now : activeAt;
         }
-        long next = Math.max(links.nextExchangeAfter(dueBy), phases.phase().isEnding() ? now : rounds.nextRoundAt());
+        long next = Math.max(links.nextPollAfter(dueBy), phases.phase().isEnding() ? now : rounds.nextRoundAt());
         return Math.min(Math.min(next, nextExtraRoundAt) - now, executor.reserveRate(dueBy, takesTurns));
     }
 
-    /** Sends an exchange with a request for turns, and returns how much of the capacity it has reserved. */
-    private int fetch(RosterLink link, int capacity, boolean skipsBacklog, long now) {
+    /** Sends a poll with a request for turns, and returns how much of the capacity it has reserved. */
+    private int fetch(ShardLink link, int capacity, boolean skipsBacklog, long now) {
         int limit = link.mayRequestTurns() ? capacity : 0;
-        Exchange.Request request = Exchange.Request.of(processes, limit, option -> switch (option) {
+        Poll.Request request = Poll.Request.of(processes, limit, option -> switch (option) {
             // Without a store, the sides of a split merge later. After a freeze, this instance must assume that it
             // is on the smaller side. Otherwise a change here would win that merge against all that the others did
             case IN_MINORITY -> isOutnumbered || isSuspended;
@@ -259,62 +258,61 @@ public final class TurnLoop<S> {
         return store.exists() && kind.settings().awaitStore();
     }
 
-    /** Sends the buffered results to a roster, with a request for turns unless that is null. Does not wait. */
-    private void send(RosterLink link, Exchange.@Nullable Request request, long now) {
+    /** Sends the buffered results to a shard, with a request for turns unless that is null. Does not wait. */
+    private void send(ShardLink link, Poll.@Nullable Request request, long now) {
         Instances instances = client.instances();
         Sender here = new Sender(instances.self().id(), Instant.ofEpochMilli(now));
-        Exchange exchange =
-                link.beginExchange(here, instances, request, nextToken, permit.since(), phases.isStopAnnounced());
+        Poll poll = link.beginPoll(here, instances, request, nextToken, permit.since(), phases.isStopAnnounced());
         nextToken += (request == null ? 0 : request.limit()) + 1; // reserves a token for each turn that may come
-        client.rosters()
-                .exchange(link.key, exchange, watcher(link, exchange.firstToken()))
+        client.shards()
+                .poll(link.key, poll, watcher(link, poll.firstToken()))
                 .whenCompleteAsync(
-                        (answer, failure) -> thread.execute(() -> onAnswer(link, exchange, answer, failure)),
+                        (answer, failure) -> thread.execute(() -> onAnswer(link, poll, answer, failure)),
                         Runnable::run);
     }
 
-    private void onAnswer(RosterLink link, Exchange exchange, Exchange.Answer answer, @Nullable Throwable failure) {
+    private void onAnswer(ShardLink link, Poll poll, Poll.Answer answer, @Nullable Throwable failure) {
         if (failure == null) {
             // Also for an answer that is dropped below, because no other answer repeats its events
             publishEvents(link.key, answer.events());
         }
-        if (!link.awaitsAnswer(exchange)) {
-            return; // a newer exchange has replaced it
+        if (!link.awaitsAnswer(poll)) {
+            return; // a newer poll has replaced it
         }
         Permit present = client.gate().permit();
         boolean isLastDelivery = phases.phase().isEnding() && present.isDenied();
-        if (!present.isGrantedSince(exchange.epoch()) && !isLastDelivery) {
-            retryExchangeLater(link); // an instance was lost, so a backup that lacks this exchange may take over
+        if (!present.isGrantedSince(poll.epoch()) && !isLastDelivery) {
+            retryPollLater(link); // an instance was lost, so a backup that lacks this poll may take over
         } else if (failure != null) {
-            retryExchangeLater(link);
+            retryPollLater(link);
             errors.handleError(failure);
         } else {
-            startTurns(link, exchange, answer);
+            startTurns(link, poll, answer);
         }
     }
 
-    private void retryExchangeLater(RosterLink link) {
+    private void retryPollLater(ShardLink link) {
         link.resync();
-        exchangeFailedAt = clock.millis();
+        pollFailedAt = clock.millis();
     }
 
-    private boolean hasExchangeJustFailed(long now) {
+    private boolean hasPollJustFailed(long now) {
         boolean isPending = permit.state() == Permit.State.PENDING;
-        return Math.abs(now - exchangeFailedAt) < (isPending ? PENDING_RETRY_MILLIS : RECHECK_MILLIS);
+        return Math.abs(now - pollFailedAt) < (isPending ? PENDING_RETRY_MILLIS : RECHECK_MILLIS);
     }
 
-    private void startTurns(RosterLink link, Exchange exchange, Exchange.Answer answer) {
-        // A stop, a pause or a move may have come since the request. The next exchange then gives the turns back
+    private void startTurns(ShardLink link, Poll poll, Poll.Answer answer) {
+        // A stop, a pause or a move may have come since the request. The next poll then gives the turns back
         boolean takesTurns = !phases.phase().isEnding() && !isKindPaused && link.isOwn();
-        List<RunningTurn<S>> turns = takesTurns ? createTurns(link, exchange, answer) : List.of();
-        link.completeExchange(exchange, answer, turns, clock.millis());
+        List<RunningTurn<S>> turns = takesTurns ? createTurns(link, poll, answer) : List.of();
+        link.completePoll(poll, answer, turns, clock.millis());
         if (answer.recordedAt() != 0) {
             // The store must first know that these attempts begin: they are runs of jobs, or they follow a crash
             executor.submitAfterSave(turns, link.key, answer.recordedAt(), store);
         } else {
             executor.submit(turns);
         }
-        if (!answer.isAtHome()) { // the roster has moved away, or is not loaded
+        if (!answer.isAtRecordedOwner()) { // the shard has moved away, or is not loaded
             links.invalidate();
         }
         if (answer.awaitsSave() && awaitsStore()) {
@@ -323,7 +321,7 @@ public final class TurnLoop<S> {
         }
     }
 
-    private List<RunningTurn<S>> createTurns(RosterLink link, Exchange exchange, Exchange.Answer answer) {
+    private List<RunningTurn<S>> createTurns(ShardLink link, Poll poll, Poll.Answer answer) {
         List<RunningTurn<S>> turns = new ArrayList<>(answer.due().size());
         for (WorkerSnapshot worker : answer.due()) {
             WorkerEntry.Attempt attempt = worker.entry().runningAttempt();
@@ -331,23 +329,22 @@ public final class TurnLoop<S> {
                     prefetchKey(attempt.usedKey() != null ? null : attempt.message());
             RunningTurn<S> turn = new RunningTurn<>(
                     kind, link.key, worker, link.attempts.withdrawn, storedKey, clock, client.nanoTime(), null);
-            turn.hasSkippedBacklog =
-                    exchange.request() != null && exchange.request().skipsBacklog();
+            turn.hasSkippedBacklog = poll.request() != null && poll.request().skipsBacklog();
             turn.outboxCheck = OutboxCheck.begin(kind, worker, store);
             List<Envelope> further = answer.pipelines().get(worker.name());
             if (further != null) {
-                turn.pipeline = createPipeline(link, exchange.firstToken(), further);
+                turn.pipeline = createPipeline(link, poll.firstToken(), further);
             }
             turns.add(turn);
         }
         return turns;
     }
 
-    /** Takes the turns that have ended from their threads, and buffers their results for the next exchange. */
+    /** Takes the turns that have ended from their threads, and buffers their results for the next poll. */
     private void collectResults(long now) {
         for (RunningTurn<?> turn = executor.pollEnded(now); turn != null; turn = executor.pollEnded(now)) {
-            RosterLink link = links.of(turn);
-            // During a stop, a turn may fail only because its beans have stopped. The roster then gets the turn back
+            ShardLink link = links.of(turn);
+            // During a stop, a turn may fail only because its beans have stopped. The shard then gets the turn back
             // without a result, so the failure uses up no attempt
             if (!turn.hasFailedUnexpectedly() || !phases.phase().excusesFailures()) {
                 long nextTurnAt = turn.result().next().at();
@@ -370,25 +367,25 @@ public final class TurnLoop<S> {
     }
 
     /**
-     * Each exchange of the owner leaves a watcher in its roster. Through it, the roster wakes this loop when a command
+     * Each poll of the owner leaves a watcher in its shard. Through it, the shard wakes this loop when a command
      * changes what is due. Its methods run on the partition thread.
      *
-     * <p>The roster keeps the watcher until the next exchange. So the watcher must not refer to the exchange, which
-     * holds all results.
+     * <p>The shard keeps the watcher until the next poll. So the watcher must not refer to the poll, which holds all
+     * results.
      */
-    private Exchange.Watcher watcher(RosterLink link, long tokenOfExchange) {
-        return new Exchange.Watcher() {
+    private Poll.Watcher watcher(ShardLink link, long tokenOfPoll) {
+        return new Poll.Watcher() {
             @Override
             public void dueAt(long time) {
                 thread.execute(() -> {
                     long now = clock.millis();
-                    link.onAnnouncement(tokenOfExchange, time, now, rounds.planExtraRound(Math.max(time, now), now));
+                    link.onAnnouncement(tokenOfPoll, time, now, rounds.planExtraRound(Math.max(time, now), now));
                 });
             }
 
             @Override
-            public void needsExchange() {
-                thread.execute(() -> link.onExchangeNeeded(tokenOfExchange, clock.millis()));
+            public void needsPoll() {
+                thread.execute(() -> link.onPollNeeded(tokenOfPoll, clock.millis()));
             }
 
             @Override
@@ -409,7 +406,7 @@ public final class TurnLoop<S> {
 
             @Override
             public void endPipelines() {
-                link.pipelinesEndedUpTo = tokenOfExchange;
+                link.pipelinesEndedUpTo = tokenOfPoll;
             }
 
             @Override
@@ -426,7 +423,7 @@ public final class TurnLoop<S> {
      * is left. The {@link CallBudget} keeps a flood of calls from starving that backlog.
      */
     private int fetchForCallers(int capacity, int share, long now) {
-        List<RosterLink> called = links.called(now);
+        List<ShardLink> called = links.called(now);
         if (called.isEmpty() || !phases.phase().takesScheduledTurns()) {
             return capacity;
         }
@@ -434,7 +431,7 @@ public final class TurnLoop<S> {
             fetch(called.get(0), 1, true, now);
         }
         int left = capacity;
-        for (RosterLink link : called) {
+        for (ShardLink link : called) {
             if (left > 0 && callBudget.isAvailable()) {
                 left -= fetch(link, Math.min(left, share), link.maySkipBacklog(), now);
             }
@@ -454,33 +451,33 @@ public final class TurnLoop<S> {
     }
 
     /**
-     * Passes on what has happened in a roster: replies to calls, dead letters, turns that gave up, and follow-ups. A
+     * Passes on what has happened in a shard: replies to calls, dead letters, turns that gave up, and follow-ups. A
      * caller normally gets its reply from the save of the result. The listener sends a reply only if no such save will
      * come soon, or if callers do not wait for the store.
      */
-    private void publishEvents(int roster, RosterEvents events) {
-        if (events.equals(RosterEvents.NONE)) {
+    private void publishEvents(int shard, ShardEvents events) {
+        if (events.equals(ShardEvents.NONE)) {
             return;
         }
         giveUps.log(events);
         try {
             boolean savesSendReplies =
                     store.isAnswering() && client.properties().store().acknowledge() != Acknowledge.MEMORY;
-            listener.on(kind.name(), roster, savesSendReplies ? withoutReplies(events) : events);
+            listener.on(kind.name(), shard, savesSendReplies ? withoutReplies(events) : events);
         } catch (RuntimeException e) {
             errors.handleError(e); // the turns of the same answer must still begin
         }
     }
 
-    private static RosterEvents withoutReplies(RosterEvents events) {
-        return new RosterEvents(events.deadLetters(), events.gaveUp(), List.of(), events.hasFollowUps());
+    private static ShardEvents withoutReplies(ShardEvents events) {
+        return new ShardEvents(events.deadLetters(), events.gaveUp(), List.of(), events.hasFollowUps());
     }
 
     /**
      * Begins to ask the store whether it has the idempotency key of a message, so that the attempt can drop a
      * duplicate.
      *
-     * <p>When the roster handed the message out, it lacked this key, and it forgets a key only when the store has it.
+     * <p>When the shard handed the message out, it lacked this key, and it forgets a key only when the store has it.
      * Only this attempt can add keys of its worker. So any answer of the store from now on is right.
      */
     private LongFunction<Optional<UsedKey>> prefetchKey(@Nullable Envelope envelope) {
@@ -488,24 +485,22 @@ public final class TurnLoop<S> {
         return envelope == null || key == null ? _ -> Optional.empty() : store.prefetchKey(envelope.name(), key);
     }
 
-    /**
-     * Whether an attempt may go on with the further messages of its worker, without an exchange. Any thread may ask.
-     */
+    /** Whether an attempt may go on with the further messages of its worker, without a poll. Any thread may ask. */
     private boolean usesPipelines() {
         return kind.isPipelined() && Double.isInfinite(kind.settings().rate());
     }
 
-    private Pipeline createPipeline(RosterLink link, long tokenOfExchange, List<Envelope> messages) {
+    private Pipeline createPipeline(ShardLink link, long tokenOfPoll, List<Envelope> messages) {
         return new Pipeline(
                 messages.stream()
                         .map(each -> new Pipeline.Item(each, prefetchKey(each)))
                         .toList(),
-                () -> tokenOfExchange > link.pipelinesEndedUpTo);
+                () -> tokenOfPoll > link.pipelinesEndedUpTo);
     }
 
     // Changes of the cluster
 
-    /** Wakes the loop, because the members, the gate or the owners of rosters may have changed. */
+    /** Wakes the loop, because the members, the gate or the owners of shards may have changed. */
     public void noticeChange() {
         links.invalidate();
         thread.wake();
@@ -526,7 +521,7 @@ public final class TurnLoop<S> {
             executor.interrupt("Interrupted, as its instance was no longer allowed to act");
         }
         if (suspends != isSuspended || present.since() != permit.since()) {
-            links.forEach(RosterLink::resync);
+            links.forEach(ShardLink::resync);
         }
         isSuspended = suspends;
         permit = present;
@@ -534,42 +529,41 @@ public final class TurnLoop<S> {
     }
 
     /**
-     * The turns' part of a failover. If processes have come or gone, this instance may own other rosters, and any
-     * roster may wait for the result of a lost process. So each roster gets an exchange with the new set of processes.
-     * That also replaces the exchanges in flight, which would wait some seconds for a lost backup.
+     * The turns' part of a failover. If processes have come or gone, this instance may own other shards, and any shard
+     * may wait for the result of a lost process. So each shard gets a poll with the new set of processes. That also
+     * replaces the polls in flight, which would wait some seconds for a lost backup.
      */
     private void checkMembers() {
         Set<UUID> present = client.instances().processes();
         if (!present.equals(processes)) {
             processes = present;
             isOutnumbered = client.instances().isOutnumbered();
-            links.forEach(RosterLink::resync);
+            links.forEach(ShardLink::resync);
             links.invalidate();
         }
     }
 
-    /** Tells the rosters of a step of the wall clock, so that their holds and retries keep their lengths. */
+    /** Tells the shards of a step of the wall clock, so that their holds and retries keep their lengths. */
     private void checkClock(long now) {
         long offset = now - TimeUnit.NANOSECONDS.toMillis(client.nanoTime().getAsLong());
-        if (Math.abs(offset - clockOffset) > Exchange.MIN_CLOCK_STEP_MILLIS) {
+        if (Math.abs(offset - clockOffset) > Poll.MIN_CLOCK_STEP_MILLIS) {
             clockOffset = offset;
-            links.forEach(RosterLink::resync);
+            links.forEach(ShardLink::resync);
         }
     }
 
     /**
-     * The step while the gate is closed, or just after a failed exchange. No turn is fetched, and results normally
-     * wait.
+     * The step while the gate is closed, or just after a failed poll. No turn is fetched, and results normally wait.
      *
-     * <p>But an instance that stops may never get its permit back, and its rosters can outlive it. So it delivers its
-     * results without asking for turns. That is as safe as an exchange that the network has delayed: the roster checks
-     * the tokens.
+     * <p>But an instance that stops may never get its permit back, and its shards can outlive it. So it delivers its
+     * results without asking for turns. That is as safe as a poll that the network has delayed: the shard checks the
+     * tokens.
      */
     private long stepWhileClosed(long now) {
         links.refreshLocally();
         monitor(now);
         boolean canDeliver = client.gate().hasEnoughInstances();
-        if (phases.phase().isEnding() && !permit.isGranted() && canDeliver && !hasExchangeJustFailed(now)) {
+        if (phases.phase().isEnding() && !permit.isGranted() && canDeliver && !hasPollJustFailed(now)) {
             links.forEach(link -> {
                 if (link.mustDeliver(now)) {
                     send(link, null, now);
@@ -596,7 +590,7 @@ public final class TurnLoop<S> {
         return phases;
     }
 
-    /** Whether this instance owns no rosters, and has delivered the results of all its turns. */
+    /** Whether this instance owns no shards, and has delivered the results of all its turns. */
     public boolean isIdle() {
         return isIdle;
     }
@@ -625,11 +619,11 @@ public final class TurnLoop<S> {
         }
     }
 
-    /** Once a second, enforces the timeouts of exchanges and turns, and measures how late the turns are. */
+    /** Once a second, enforces the timeouts of polls and turns, and measures how late the turns are. */
     private void monitor(long now) {
         if (Math.abs(now - monitoredAt) >= MONITOR_MILLIS) {
             monitoredAt = now;
-            boolean isBacklogged = client.rosters().isBacklogged();
+            boolean isBacklogged = client.shards().isBacklogged();
             links.forEach(link -> link.enforceTimeouts(now, isBacklogged));
             delays.update(phases.phase().takesScheduledTurns(), isKindPaused, permit, now);
         }

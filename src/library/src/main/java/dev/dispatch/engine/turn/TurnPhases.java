@@ -21,12 +21,12 @@ public final class TurnPhases {
      * for the calls of the last web requests.
      */
     enum Phase {
-        /** The loop maintains its rosters, but runs nothing. A kind whose bean is missing here stays in this phase. */
+        /** The loop maintains its shards, but runs nothing. A kind whose bean is missing here stays in this phase. */
         NEW,
         /** The application starts or stops. The loop handles only the mailboxes in which a {@code call} waits. */
         CALLS_ONLY,
         RUNNING,
-        /** The application has begun to stop, and turns go on while the rosters move away. */
+        /** The application has begun to stop, and turns go on while the shards move away. */
         HANDOVER,
         /** No attempt begins. The running ones go on, and their results are still delivered. */
         ENDING,
@@ -54,18 +54,18 @@ public final class TurnPhases {
     }
 
     private final Executor loop;
-    private final RosterLinks links;
+    private final ShardLinks links;
     private final TurnExecutor executor;
     private final Runnable resumeMetrics;
 
     private Phase phase = Phase.NEW;
 
-    /** Whether the exchanges say that this process is about to end. A stop can be announced in any phase. */
+    /** Whether the polls say that this process is about to end. A stop can be announced in any phase. */
     private boolean isStopAnnounced;
 
     private volatile boolean haveTurnsEnded;
 
-    TurnPhases(Executor loop, RosterLinks links, TurnExecutor executor, Runnable resumeMetrics) {
+    TurnPhases(Executor loop, ShardLinks links, TurnExecutor executor, Runnable resumeMetrics) {
         this.loop = loop;
         this.links = links;
         this.executor = executor;
@@ -89,21 +89,21 @@ public final class TurnPhases {
             if (!phase.isEnding()) { // an aborted start is final, even if the application then gets ready
                 phase = Phase.RUNNING;
             }
-            links.forEach(RosterLink::flush); // repeats the turns that failed while the context was stopped
-            links.forEach(RosterLink::resync);
+            links.forEach(ShardLink::flush); // repeats the turns that failed while the context was stopped
+            links.forEach(ShardLink::resync);
         });
     }
 
-    /** Tells the rosters that this process is about to end, so that a kill from now on counts as no crash. */
+    /** Tells the shards that this process is about to end, so that a kill from now on counts as no crash. */
     public void announceStop() {
         loop.execute(() -> {
             isStopAnnounced = true;
-            links.forEach(RosterLink::syncIfBusy);
+            links.forEach(ShardLink::syncIfBusy);
         });
     }
 
     /**
-     * Notes that the application has begun to stop. Turns go on while the rosters move to other instances, but may now
+     * Notes that the application has begun to stop. Turns go on while the shards move to other instances, but may now
      * fail because their beans have stopped. Such a failure does not count, and the next owner repeats the turn.
      */
     public void beginStop() {
@@ -120,12 +120,12 @@ public final class TurnPhases {
             if (!phase.isEnding()) {
                 phase = Phase.ENDING;
             }
-            links.forEach(RosterLink::flush);
+            links.forEach(ShardLink::flush);
             executor.cancelQueued();
         });
     }
 
-    /** Whether, after {@link #endTurns}, all turns have ended, and their rosters have the results. */
+    /** Whether, after {@link #endTurns}, all turns have ended, and their shards have the results. */
     public boolean haveTurnsEnded() {
         return haveTurnsEnded;
     }

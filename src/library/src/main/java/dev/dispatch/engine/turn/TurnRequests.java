@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * are undone if it fails, and the next try gets new copies of the state and the message.
  */
 final class TurnRequests {
-    // One exchange carries all follow-ups of a turn, and one transaction saves them
+    // One poll carries all follow-ups of a turn, and one transaction saves them
     static final int MAX_FOLLOW_UPS = 10_000;
     static final int MAX_FOLLOW_UP_BYTES = 16 << 20;
 
     /**
-     * The follow-ups of all open requests, which no roster counts yet. It is static, like the heap that it describes.
+     * The follow-ups of all open requests, which no shard counts yet. It is static, like the heap that it describes.
      */
     static final LongAdder BYTES_IN_PROCESS = new LongAdder();
 

@@ -22,10 +22,10 @@ public interface TurnStore {
     }
 
     /** See {@link Committer#requestSave}. */
-    default void requestSave(int roster) {}
+    default void requestSave(int shard) {}
 
-    /** Whether this instance has saved a roster up to the mark with this number. */
-    default boolean hasSaved(int roster, long number) {
+    /** Whether this instance has saved a shard up to the version with this number. */
+    default boolean hasSaved(int shard, long number) {
         return true;
     }
 
@@ -51,13 +51,13 @@ public interface TurnStore {
         }
 
         @Override
-        public void requestSave(int roster) {
-            committer.requestSave(kind, roster);
+        public void requestSave(int shard) {
+            committer.requestSave(kind, shard);
         }
 
         @Override
-        public boolean hasSaved(int roster, long number) {
-            return committer.savedNumber(kind, roster) >= number;
+        public boolean hasSaved(int shard, long number) {
+            return committer.savedNumber(kind, shard) >= number;
         }
 
         @Override

@@ -3,8 +3,7 @@
  *
  * <ul>
  *   <li>{@link WorkerKind} is a kind as this instance knows it: its bean, codec and settings.
- *   <li>{@link RosterLink} tracks the exchanges with one roster, and {@link RosterLinks} follows the rosters as they
- *       move.
+ *   <li>{@link ShardLink} tracks the polls with one shard, and {@link ShardLinks} follows the shards as they move.
  *   <li>{@link TurnExecutor} runs turns on threads, within the limits of their kind.
  *   <li>{@link ScheduledTask} and {@link MessageTask} have the rules that differ between a scheduled turn and a
  *       message.
@@ -15,9 +14,9 @@
  * {@code observation} reports them. {@code deploy} deals with changed schedules and states, and {@code recurring} runs
  * annotated methods as workers.
  *
- * <p>A new worker or message gets an exchange at once, because a person often waits for it. The price is more
- * exchanges, so during a flood they wait briefly for each other. Turns are not handed out ahead of time, because they
- * could then begin after an acknowledged {@code pause}.
+ * <p>A new worker or message gets a poll at once, because a person often waits for it. The price is more polls, so
+ * during a flood they wait briefly for each other. Turns are not handed out ahead of time, because they could then
+ * begin after an acknowledged {@code pause}.
  */
 @NullMarked
 package dev.dispatch.engine.turn;

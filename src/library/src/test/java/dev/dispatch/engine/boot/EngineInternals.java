@@ -12,7 +12,7 @@ import com.hazelcast.map.impl.recordstore.RecordStore;
 import dev.dispatch.engine.Engine;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.cluster.InstanceSurvey;
-import dev.dispatch.engine.cluster.Rosters;
+import dev.dispatch.engine.cluster.Shards;
 import dev.dispatch.engine.instances.GridMember;
 import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.instances.NameClaims;
@@ -130,11 +130,11 @@ public final class EngineInternals {
         return Objects.requireNonNull(kinds(application).get(name));
     }
 
-    public static Rosters rosters(ApplicationContext application, String kind) {
-        return engine(application).kind(kind).rosters();
+    public static Shards shards(ApplicationContext application, String kind) {
+        return engine(application).kind(kind).shards();
     }
 
-    /** Where the engine of an instance, or any of its rosters and backups, has a text. */
+    /** Where the engine of an instance, or any of its shards and backups, has a text. */
     @SuppressWarnings("rawtypes") // as Hazelcast declares its records
     public static List<String> pathsTo(String text, ApplicationContext application) {
         List<Object> roots = new ArrayList<>(List.of(engine(application)));

@@ -7,7 +7,7 @@ import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.lifecycle.Rehearsal;
 import dev.dispatch.engine.member.internals.HazelcastInternals;
 import dev.dispatch.engine.member.internals.MigrationPacer;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.HookedApplication;
 import dev.dispatch.testing.Slow;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** What keeps turns punctual while rosters move to a new instance. */
+/** What keeps turns punctual while shards move to a new instance. */
 @Slow
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JoinPreparationTests {
@@ -38,7 +38,7 @@ class JoinPreparationTests {
     /** A rehearsal that ends early would still run without an error, but warm up less. */
     @Test
     void rehearsedWorkerTakesItsTurnAndEndsOutsideTheCluster() {
-        RosterCheckpoint saved = new Rehearsal(member, InstantSource.system()).run();
+        ShardCheckpoint saved = new Rehearsal(member, InstantSource.system()).run();
 
         assertThat(saved.workers()).singleElement().satisfies(worker -> {
             assertThat(worker.turns()).isOne();

@@ -9,11 +9,11 @@ import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.call.FollowUpDelivery.Progress;
 import dev.dispatch.engine.cluster.protocol.FollowUpCommand;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.testkit.ManualClock;
-import dev.dispatch.engine.testkit.ManualRoster;
+import dev.dispatch.engine.testkit.ManualShard;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.WorkerMessage;
@@ -29,7 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** What a target sees if the source fails over. The source is a mock that never forgets its follow-up. */
 class FollowUpDeliveryTests {
-    private static final RosterId SOURCE = new RosterId("source", 0);
+    private static final ShardId SOURCE = new ShardId("source", 0);
 
     record Tick() implements WorkerMessage<Integer> {}
 
@@ -41,8 +41,8 @@ class FollowUpDeliveryTests {
     }
 
     private final ManualClock clock = new ManualClock(Instant.EPOCH);
-    private final ManualRoster<Integer> target =
-            ManualRoster.of(new Counter(), Integer.class, clock, JsonMapper.shared());
+    private final ManualShard<Integer> target =
+            ManualShard.of(new Counter(), Integer.class, clock, JsonMapper.shared());
     private final Workers<Integer> counters = new KindWorkers<>(target, clock::now);
     private final KindConnection<?> source = mock();
     private final FollowUpDelivery delivery =
@@ -52,7 +52,7 @@ class FollowUpDeliveryTests {
         counters.enlist("Ada", 0);
         OutboxRow row = new OutboxRow(
                 0,
-                new RosterId("test", 0),
+                new ShardId("test", 0),
                 OutboxRow.Operation.SEND,
                 0,
                 "Ada",
@@ -80,7 +80,7 @@ class FollowUpDeliveryTests {
 
     @Test
     void followUpThatTheNextOwnerLacksIsNotApplied() {
-        ManualRoster<Integer> nextOwner = ManualRoster.of(new Counter(), Integer.class, clock, JsonMapper.shared());
+        ManualShard<Integer> nextOwner = ManualShard.of(new Counter(), Integer.class, clock, JsonMapper.shared());
         when(source.change(any())).then(call -> nextOwner.change(call.getArgument(0)));
         assertThat(delivery.deliver(SOURCE)).isEqualTo(Progress.BLOCKED);
         assertThat(countAfterAnHour()).isZero();

@@ -9,7 +9,7 @@ import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.FakeCluster;
 import dev.dispatch.engine.cluster.ReplicatingClient;
-import dev.dispatch.engine.cluster.RosterClient;
+import dev.dispatch.engine.cluster.ShardClient;
 import dev.dispatch.engine.cluster.protocol.MessageCommand.CallProgress;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * When a caller trusts a reply, and when it gives up. The tests play the part of the roster, and waits take no real
+ * When a caller trusts a reply, and when it gives up. The tests play the part of the shard, and waits take no real
  * time.
  */
 class ReplyWaiterTests {
     private final FakeCluster cluster = new FakeCluster();
-    private final RosterClient rosters = mock();
+    private final ShardClient shards = mock();
     private final Message.Caller caller = new Message.Caller(FakeCluster.PROCESS, 1);
     private final Message message = new Message(UUID.randomUUID(), "Ada", "Note", new byte[0], null, 0, null, caller);
     private final Reply success = new Reply(message.id(), "Ada", caller, 1, new byte[0], "", 0);
@@ -39,14 +39,14 @@ class ReplyWaiterTests {
 
     private Reply call(Acknowledgment... pushed) {
         ReplicatingClient client = new ReplicatingClient(
-                FakeCluster.ROSTER.kind(),
-                cluster.rosters,
+                FakeCluster.SHARD.kind(),
+                cluster.shards,
                 cluster.instances,
                 TestSettings.of(),
                 null,
                 cluster::nanos,
                 cluster::park);
-        return new ReplyWaiter(rosters, client, cluster.acknowledgments, () -> Instant.EPOCH, cluster::newFuture)
+        return new ReplyWaiter(shards, client, cluster.acknowledgments, () -> Instant.EPOCH, cluster::newFuture)
                 .await(
                         given -> {
                             cluster.acknowledgments.receive(List.of(pushed));
@@ -57,7 +57,7 @@ class ReplyWaiterTests {
     }
 
     private void pollFinds(@Nullable Reply reply, boolean isWaiting) {
-        when(rosters.query(any(), any())).thenReturn(Map.of(0, new CallProgress(reply, isWaiting, false)));
+        when(shards.query(any(), any())).thenReturn(Map.of(0, new CallProgress(reply, isWaiting, false)));
     }
 
     private void assertGivesUp(String reason, Acknowledgment... pushed) {
@@ -70,19 +70,19 @@ class ReplyWaiterTests {
     @Test
     void storedSuccessNeedsNoFurtherRequest() {
         assertThat(call(Acknowledgment.of(success, true))).isSameAs(success);
-        verifyNoInteractions(rosters);
+        verifyNoInteractions(shards);
     }
 
     @Test
     void replyThatAFailoverHasUndoneGivesWayToTheNextOne() {
         pollFinds(failure, false);
-        when(rosters.change(any(String.class), any())).thenReturn(false, true);
+        when(shards.change(any(String.class), any())).thenReturn(false, true);
         assertThat(call(Acknowledgment.of(success, false))).isSameAs(failure);
     }
 
     @Test
     void repliesWhoseClaimsFailAreNoOutcomes() {
-        when(rosters.change(any(String.class), any()))
+        when(shards.change(any(String.class), any()))
                 .thenThrow(new WorkersUnavailableException("The store is away", null));
         assertGivesUp("cannot confirm the failure (No ink)", Acknowledgment.of(failure, true));
         pollFinds(success, false);
@@ -97,14 +97,14 @@ class ReplyWaiterTests {
     }
 
     @Test
-    void callEndsWhenItsRosterHasForgottenIt() {
+    void callEndsWhenItsShardHasForgottenIt() {
         pollFinds(null, false);
         assertGivesUp("lost track");
     }
 
     @Test
     void callEndsWhenItsInstanceStops() {
-        when(rosters.query(any(), any())).thenThrow(new WorkersUnavailableException("Stopping", null));
+        when(shards.query(any(), any())).thenThrow(new WorkersUnavailableException("Stopping", null));
         assertGivesUp("this instance is stopping");
     }
 

@@ -13,15 +13,15 @@ import dev.dispatch.engine.cluster.heap.HeapUsage;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.cluster.protocol.OwnerClocks;
-import dev.dispatch.engine.cluster.protocol.RosterCommand;
+import dev.dispatch.engine.cluster.protocol.ShardCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.instances.Gate;
 import dev.dispatch.engine.instances.Instance;
 import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.instances.PermitSource;
-import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.Shard;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
@@ -43,18 +43,18 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One instance with one stored roster, in the thread of the test. Commands run at once, and the test decides about
- * their answers and the time.
+ * One instance with one stored shard, in the thread of the test. Commands run at once, and the test decides about their
+ * answers and the time.
  */
 public final class FakeCluster {
 
-    public static final RosterId ROSTER = new RosterId("counters", 0);
+    public static final ShardId SHARD = new ShardId("counters", 0);
     public static final UUID PROCESS = new UUID(1, 1);
 
-    public final Rosters rosters = mock();
+    public final Shards shards = mock();
     public final Instances instances = mock();
     public final Acknowledgments acknowledgments = new Acknowledgments(PROCESS, (caller, all) -> {});
-    public final Map.Entry<Integer, @Nullable WorkerRoster> entry = new SimpleEntry<>(ROSTER.key(), null);
+    public final Map.Entry<Integer, @Nullable Shard> entry = new SimpleEntry<>(SHARD.key(), null);
 
     /** All commands and queries so far. */
     public final List<Object> received = new ArrayList<>();
@@ -88,13 +88,13 @@ public final class FakeCluster {
         when(instances.process()).thenReturn(PROCESS);
 
         when(instances.clusterTime()).then(call -> millis);
-        when(rosters.own()).thenReturn(Set.of(ROSTER.key()));
-        when(rosters.all()).thenReturn(Set.of(ROSTER.key()));
-        when(rosters.isServed()).thenReturn(true);
-        when(rosters.submit(anyInt(), any())).then(call -> submit(call.getArgument(1)));
+        when(shards.own()).thenReturn(Set.of(SHARD.key()));
+        when(shards.all()).thenReturn(Set.of(SHARD.key()));
+        when(shards.isServed()).thenReturn(true);
+        when(shards.submit(anyInt(), any())).then(call -> submit(call.getArgument(1)));
     }
 
-    public static RosterCommand<Integer> enlistCommand(String name) {
+    public static ShardCommand<Integer> enlistCommand(String name) {
         NewWorker worker = new NewWorker(name, new byte[] {'1'}, Deadline.planned(Deadline.NEVER, 1));
         return new WorkerCommand.EnlistWorkers(UUID.randomUUID(), NewWorkers.of(List.of(worker)), 1);
     }
@@ -106,7 +106,7 @@ public final class FakeCluster {
                         Map.of(Committer.KEY, committer, OwnerClocks.KEY, new OwnerClocks(clock, clock))));
     }
 
-    public WorkerRoster roster() {
+    public Shard shard() {
         return Objects.requireNonNull(entry.getValue());
     }
 
@@ -138,7 +138,7 @@ public final class FakeCluster {
         delayedAnswers.clear();
     }
 
-    private CompletableFuture<Object> submit(EntryProcessor<Integer, WorkerRoster, ?> command) {
+    private CompletableFuture<Object> submit(EntryProcessor<Integer, Shard, ?> command) {
         received.add(command);
         if (command instanceof HazelcastInstanceAware aware) {
             aware.setHazelcastInstance(member);

@@ -8,7 +8,7 @@ import static org.mockito.Mockito.when;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.partition.Partition;
-import dev.dispatch.engine.cluster.protocol.RosterQuery;
+import dev.dispatch.engine.cluster.protocol.ShardQuery;
 import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.member.transport.Transport;
 import java.util.Set;
@@ -24,12 +24,12 @@ class LoadCheckTests {
         CompletableFuture<Object> late = new CompletableFuture<>();
         when(hazelcast.getPartitionService().getPartitions()).thenReturn(partitions);
         when(transport.submit(any(), any())).thenReturn(late).thenReturn(new CompletableFuture<>());
-        Rosters rosters = new Rosters(
-                hazelcast, transport, mock(Instances.class, RETURNS_DEEP_STUBS), "rosters", true, "not loaded");
-        assertThat(rosters.wereLoaded()).isFalse();
+        Shards shards = new Shards(
+                hazelcast, transport, mock(Instances.class, RETURNS_DEEP_STUBS), "shards", true, "not loaded");
+        assertThat(shards.wereLoaded()).isFalse();
 
-        late.complete(new RosterQuery.SweepReport(0, 0, true));
+        late.complete(new ShardQuery.SweepReport(0, 0, true));
 
-        assertThat(rosters.wereLoaded()).isTrue();
+        assertThat(shards.wereLoaded()).isTrue();
     }
 }

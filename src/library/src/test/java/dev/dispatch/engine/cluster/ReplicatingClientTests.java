@@ -12,21 +12,21 @@ import com.hazelcast.core.IndeterminateOperationStateException;
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
-import dev.dispatch.engine.cluster.protocol.RosterCommand;
-import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
+import dev.dispatch.engine.cluster.protocol.ShardCommand;
+import dev.dispatch.engine.cluster.protocol.ShardQuery;
 import dev.dispatch.engine.cluster.protocol.UpdateCommand;
 import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.model.CommandHandler;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.query.Order;
 import dev.dispatch.engine.model.query.Search;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.value.Acknowledgment;
 import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RejectedWorker;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.model.value.StateChange;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.settings.DispatchProperties;
@@ -69,13 +69,13 @@ class ReplicatingClientTests {
     }
 
     @Test
-    void changeOfSeveralRostersOutlastsTheTimeoutWhileTheirSavesMakeProgress() {
-        Map<Integer, RosterCommand<Integer>> commands =
+    void changeOfSeveralShardsOutlastsTheTimeoutWhileTheirSavesMakeProgress() {
+        Map<Integer, ShardCommand<Integer>> commands =
                 Map.of(0, FakeCluster.enlistCommand("Ada"), 1, FakeCluster.enlistCommand("Bob"));
         List<Object> receivedInTime = new ArrayList<>();
         cluster.duringWait = () -> {
             List<Acknowledgment> waiting =
-                    Objects.requireNonNull(cluster.roster().checkpoint()).acknowledgments();
+                    Objects.requireNonNull(cluster.shard().checkpoint()).acknowledgments();
             if (cluster.millis >= 16_000) {
                 cluster.acknowledgments.receive(waiting);
             } else if (cluster.millis >= 11_000 && receivedInTime.isEmpty()) {
@@ -92,9 +92,9 @@ class ReplicatingClientTests {
     }
 
     @Test
-    void lateScanIsSentAgainOnlyIfItsRosterHasMoved() {
-        when(cluster.rosters.ownerName(anyInt())).then(_ -> cluster.millis < 5_000 ? "first" : "second");
-        cluster.delayAnswersTo(RosterQuery.FindHits.class);
+    void lateScanIsSentAgainOnlyIfItsShardHasMoved() {
+        when(cluster.shards.ownerName(anyInt())).then(_ -> cluster.millis < 5_000 ? "first" : "second");
+        cluster.delayAnswersTo(ShardQuery.FindHits.class);
         List<Integer> copies = new ArrayList<>();
         cluster.duringWait = () -> {
             copies.add(cluster.received.size());
@@ -104,7 +104,7 @@ class ReplicatingClientTests {
         };
 
         client("stored", cluster.acknowledgments)
-                .query(Set.of(0), new RosterQuery.FindHits(new Search(Selection.ALL, Order.BY_NAME)));
+                .query(Set.of(0), new ShardQuery.FindHits(new Search(Selection.ALL, Order.BY_NAME)));
 
         assertThat(copies).as("after 2, 4, 6 and 8 s").containsExactly(1, 1, 1, 2);
     }
@@ -120,7 +120,7 @@ class ReplicatingClientTests {
         outage = "The store is away";
 
         assertFails("stored", "The store is away; the call is refused");
-        assertThat(cluster.roster().size()).isZero();
+        assertThat(cluster.shard().size()).isZero();
     }
 
     @Test
@@ -130,7 +130,7 @@ class ReplicatingClientTests {
         assertFails(
                 "stored",
                 "The store is away; this call has already run in memory and may still be saved, so the change may or may not have been made");
-        assertThat(cluster.roster().size()).isOne();
+        assertThat(cluster.shard().size()).isOne();
     }
 
     @Test
@@ -144,11 +144,11 @@ class ReplicatingClientTests {
     }
 
     @Test
-    void callDoesNotRunAgainOnAReloadedRoster() {
+    void callDoesNotRunAgainOnAReloadedShard() {
         at(100, () -> load(2));
 
         assertFails("stored", "The workers were loaded again from the store; the change may or may not have been made");
-        assertThat(cluster.roster().size()).isZero();
+        assertThat(cluster.shard().size()).isZero();
     }
 
     @Test
@@ -174,7 +174,7 @@ class ReplicatingClientTests {
     @Test
     void queryThatFailsAtOnceAgainAndAgainTimesOut() {
         doReturn(CompletableFuture.failedFuture(new IndeterminateOperationStateException("Gone")))
-                .when(cluster.rosters)
+                .when(cluster.shards)
                 .submit(anyInt(), any());
 
         assertThatThrownBy(() -> client("memory", null).lookUp("Ada"))
@@ -186,21 +186,21 @@ class ReplicatingClientTests {
     @ValueSource(booleans = {true, false})
     void staleBackupDoesNotMakeAnUpdateThatTheOwnerHasRefused(boolean hasStore) {
         enlist("memory");
-        WorkerRoster backup = cluster.roster();
+        Shard backup = cluster.shard();
         load(1);
         enlist("memory");
         WorkerSnapshot read = Objects.requireNonNull(backup.find("Ada"));
-        var _ = update(read).run(cluster.roster()); // the backup misses this change
+        var _ = update(read).run(cluster.shard()); // the backup misses this change
 
         CommandHandler.UpdateResult answer = hasStore
                 ? call("stored", update(read))
                 : client("memory", null)
-                        .execute(Map.of(FakeCluster.ROSTER.key(), update(read)))
+                        .execute(Map.of(FakeCluster.SHARD.key(), update(read)))
                         .getFirst();
 
         assertThat(answer).isEqualTo(CommandHandler.UpdateResult.OUTDATED);
-        @SuppressWarnings("unchecked") // all operations are on rosters
-        var sent = (EntryProcessor<Integer, WorkerRoster, ?>) cluster.received.get(cluster.received.size() - 1);
+        @SuppressWarnings("unchecked") // all operations are on shards
+        var sent = (EntryProcessor<Integer, Shard, ?>) cluster.received.get(cluster.received.size() - 1);
         Objects.requireNonNull(sent.getBackupProcessor()).process(Map.entry(0, backup));
 
         assertThat(backup.find("Ada")).isEqualTo(read);
@@ -224,32 +224,32 @@ class ReplicatingClientTests {
 
     @Test
     void readOfAWatchFailsInsteadOfTakingAWorkerForAbsent() {
-        when(cluster.rosters.areStored()).thenReturn(true);
+        when(cluster.shards.areStored()).thenReturn(true);
         assertThat(findOnce()).isCompletedWithValue(Search.Result.NONE);
 
         cluster.permit = Permit.PENDING;
         assertThat(findOnce()).as("without a permit").isCompletedExceptionally();
         cluster.permit = Permit.granted(2, 2);
-        assertThat(findOnce()).as("before the roster is compared").isCompletedExceptionally();
+        assertThat(findOnce()).as("before the shard is compared").isCompletedExceptionally();
         cluster.permit = Permit.ALWAYS;
         cluster.entry.setValue(null);
-        assertThat(findOnce()).as("before the roster is loaded").isCompletedExceptionally();
+        assertThat(findOnce()).as("before the shard is loaded").isCompletedExceptionally();
     }
 
     @Test
     void readOfAWatchFailsIfItsAnswerIsLost() {
-        cluster.delayAnswersTo(RosterQuery.FindWorkers.class);
+        cluster.delayAnswersTo(ShardQuery.FindWorkers.class);
 
         assertThat(findOnce()).isCompletedExceptionally();
     }
 
     private CompletableFuture<Search.Result> findOnce() {
-        return client("memory", null).queryOnce(FakeCluster.ROSTER.key(), new RosterQuery.FindWorkers(List.of("Ada")));
+        return client("memory", null).queryOnce(FakeCluster.SHARD.key(), new ShardQuery.FindWorkers(List.of("Ada")));
     }
 
-    private <A> A call(String acknowledge, RosterCommand<A> command) {
+    private <A> A call(String acknowledge, ShardCommand<A> command) {
         return client(acknowledge, cluster.acknowledgments)
-                .execute(Map.of(FakeCluster.ROSTER.key(), command))
+                .execute(Map.of(FakeCluster.SHARD.key(), command))
                 .getFirst();
     }
 
@@ -257,8 +257,8 @@ class ReplicatingClientTests {
         DispatchProperties properties =
                 TestSettings.of("dispatch.store.acknowledge=" + acknowledge, "dispatch.store.file=unused");
         return new ReplicatingClient(
-                FakeCluster.ROSTER.kind(),
-                cluster.rosters,
+                FakeCluster.SHARD.kind(),
+                cluster.shards,
                 cluster.instances,
                 properties,
                 saves,
@@ -282,14 +282,14 @@ class ReplicatingClientTests {
     }
 
     private void load(long id) {
-        cluster.entry.setValue(WorkerRoster.stored(Mark.NONE, id));
+        cluster.entry.setValue(Shard.stored(ShardVersion.NONE, id));
         save();
     }
 
     private void save(RejectedWorker... rejections) {
-        RosterCheckpoint saved =
-                Objects.requireNonNull(new SaveCommand.TakeCheckpoint(List.of(rejections)).run(cluster.roster()));
-        cluster.roster().compare(saved.from(), saved.to(), 0);
+        ShardCheckpoint saved =
+                Objects.requireNonNull(new SaveCommand.TakeCheckpoint(List.of(rejections)).run(cluster.shard()));
+        cluster.shard().compare(saved.from(), saved.to(), 0);
         cluster.acknowledgments.receive(saved.acknowledgments());
     }
 }

@@ -3,10 +3,10 @@ package dev.dispatch.engine.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.cluster.protocol.RosterCommand;
-import dev.dispatch.engine.cluster.protocol.RosterQuery;
+import dev.dispatch.engine.cluster.protocol.ShardCommand;
+import dev.dispatch.engine.cluster.protocol.ShardQuery;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.query.FieldValue;
 import dev.dispatch.engine.model.query.Hit;
 import dev.dispatch.engine.model.query.Order;
@@ -33,25 +33,24 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a page costs, and what it has if workers change meanwhile. Each state is a plain text. */
 class WorkerFinderTests {
-    private static final int ROSTERS = 7;
+    private static final int SHARDS = 7;
     private static final StateField TEXT = state -> new FieldValue(null, new String(state, UTF_8));
     private static final Order BY_TEXT = new Order(Order.Key.FIELD, TEXT, false);
 
-    private final List<WorkerRoster> rosters =
-            Stream.generate(WorkerRoster::new).limit(ROSTERS).toList();
+    private final List<Shard> shards = Stream.generate(Shard::new).limit(SHARDS).toList();
     private final List<Hit> received = new ArrayList<>();
     private Runnable beforeStates = () -> {};
 
-    /** A name is a number, which chooses the roster. */
-    private final RosterClient client = new RosterClient() {
+    /** A name is a number, which chooses the shard. */
+    private final ShardClient client = new ShardClient() {
         @Override
         public Set<Integer> keys() {
-            return IntStream.range(0, ROSTERS).boxed().collect(Collectors.toSet());
+            return IntStream.range(0, SHARDS).boxed().collect(Collectors.toSet());
         }
 
         @Override
         public int key(String name) {
-            return Integer.parseInt(name) % ROSTERS;
+            return Integer.parseInt(name) % SHARDS;
         }
 
         @Override
@@ -60,21 +59,21 @@ class WorkerFinderTests {
         }
 
         @Override
-        public <A> List<A> execute(Map<Integer, ? extends RosterCommand<A>> commands) {
+        public <A> List<A> execute(Map<Integer, ? extends ShardCommand<A>> commands) {
             return commands.entrySet().stream()
-                    .<A>map(each -> each.getValue().run(rosters.get(each.getKey())))
+                    .<A>map(each -> each.getValue().run(shards.get(each.getKey())))
                     .toList();
         }
 
         @Override
-        public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
-            if (query instanceof RosterQuery.FindHits(Search search) && search.detail() == Search.Detail.WORKER) {
+        public <R> Map<Integer, R> query(Set<Integer> keys, ShardQuery<R> query) {
+            if (query instanceof ShardQuery.FindHits(Search search) && search.detail() == Search.Detail.WORKER) {
                 Runnable once = beforeStates;
                 beforeStates = () -> {};
                 once.run();
             }
             Map<Integer, R> answers =
-                    keys.stream().collect(Collectors.toMap(key -> key, key -> query.run(rosters.get(key))));
+                    keys.stream().collect(Collectors.toMap(key -> key, key -> query.run(shards.get(key))));
             answers.values()
                     .forEach(each -> received.addAll(each instanceof Search.Result result ? result.hits() : List.of()));
             return answers;
@@ -146,13 +145,12 @@ class WorkerFinderTests {
     }
 
     @Test
-    void rosterWithMoreThanItsShareIsAskedAgain() {
-        IntStream.range(0, 700).forEach(each -> enlist(each, each % ROSTERS == 0 ? "first" : "last"));
+    void shardWithMoreThanItsShareIsAskedAgain() {
+        IntStream.range(0, 700).forEach(each -> enlist(each, each % SHARDS == 0 ? "first" : "last"));
 
         assertThat(page(BY_TEXT, 1, 50))
-                .isEqualTo(IntStream.range(50, 100)
-                        .mapToObj(each -> each * ROSTERS)
-                        .toList());
+                .isEqualTo(
+                        IntStream.range(50, 100).mapToObj(each -> each * SHARDS).toList());
     }
 
     @Test

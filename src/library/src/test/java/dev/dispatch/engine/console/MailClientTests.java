@@ -2,10 +2,10 @@ package dev.dispatch.engine.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.cluster.RosterClient;
-import dev.dispatch.engine.cluster.protocol.RosterCommand;
-import dev.dispatch.engine.cluster.protocol.RosterQuery;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.cluster.ShardClient;
+import dev.dispatch.engine.cluster.protocol.ShardCommand;
+import dev.dispatch.engine.cluster.protocol.ShardQuery;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.query.MessageSelection;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class MailClientTests {
     private static final int LIMIT = 10;
 
-    private final WorkerRoster roster = new WorkerRoster();
+    private final Shard shard = new Shard();
     private final MailClient client = new MailClient(new RepeatingClient(), ids -> Map.of(), 3, null);
     private Runnable betweenCopies = () -> {};
 
@@ -32,30 +32,30 @@ class MailClientTests {
     void lettersThatDieAgainDuringABulkRetryAreRetriedOnce() {
         int names = 7;
         for (int number = 0; number < 2 * names; number++) {
-            roster.mail().forward(message("W" + number % names), null, KeyCheck.NONE, LIMIT, 1);
+            shard.mail().forward(message("W" + number % names), null, KeyCheck.NONE, LIMIT, 1);
         }
-        betweenCopies = () -> roster.terminate(UUID.randomUUID(), Selection.ALL, System.currentTimeMillis());
+        betweenCopies = () -> shard.terminate(UUID.randomUUID(), Selection.ALL, System.currentTimeMillis());
 
         MailClient.Outcome outcome =
                 client.retry(MessageSelection.deadLetters(NameFilter.ALL), name -> Optional.of(worker(name)), LIMIT);
 
         assertThat(outcome).isEqualTo(new MailClient.Outcome(2 * names, 0));
-        assertThat(roster.mailOperations().deadLetters()).hasSize(2 * names);
+        assertThat(shard.mailOperations().deadLetters()).hasSize(2 * names);
     }
 
     @Test
     void workerThatAMessageHasCreatedEndsWhenAllItsMessagesAreDiscarded() {
         Message first = message("Ada");
-        roster.mail().send(first, worker("Ada"), KeyCheck.NONE, LIMIT, 1);
-        roster.mail().send(message("Ada"), worker("Ada"), KeyCheck.NONE, LIMIT, 1);
+        shard.mail().send(first, worker("Ada"), KeyCheck.NONE, LIMIT, 1);
+        shard.mail().send(message("Ada"), worker("Ada"), KeyCheck.NONE, LIMIT, 1);
         MessageSelection mailbox = MessageSelection.waiting(List.of("Ada"));
 
         assertThat(client.discard(mailbox.withIds(Set.of(first.id()))).messages())
                 .isOne();
-        assertThat(roster.size()).isOne();
+        assertThat(shard.size()).isOne();
 
         assertThat(client.discard(mailbox).messages()).isOne();
-        assertThat(roster.size()).isZero();
+        assertThat(shard.size()).isZero();
     }
 
     private static Message message(String name) {
@@ -67,7 +67,7 @@ class MailClientTests {
     }
 
     /** Delivers each command twice, as after a lost answer. */
-    private final class RepeatingClient implements RosterClient {
+    private final class RepeatingClient implements ShardClient {
         @Override
         public Set<Integer> keys() {
             return Set.of(0);
@@ -79,16 +79,16 @@ class MailClientTests {
         }
 
         @Override
-        public <A> List<A> execute(Map<Integer, ? extends RosterCommand<A>> commands) {
-            RosterCommand<A> command = Objects.requireNonNull(commands.get(0));
-            command.run(roster);
+        public <A> List<A> execute(Map<Integer, ? extends ShardCommand<A>> commands) {
+            ShardCommand<A> command = Objects.requireNonNull(commands.get(0));
+            command.run(shard);
             betweenCopies.run();
-            return List.of(command.run(roster));
+            return List.of(command.run(shard));
         }
 
         @Override
-        public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
-            return Map.of(0, query.run(roster));
+        public <R> Map<Integer, R> query(Set<Integer> keys, ShardQuery<R> query) {
+            return Map.of(0, query.run(shard));
         }
 
         @Override

@@ -9,8 +9,8 @@ import dev.dispatch.engine.cluster.heap.HeapBudget;
 import dev.dispatch.engine.cluster.heap.HeapUsage;
 import dev.dispatch.engine.instances.Drain;
 import dev.dispatch.engine.instances.Instance;
-import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.value.RosterBytes;
+import dev.dispatch.engine.model.roster.ShardId;
+import dev.dispatch.engine.model.value.ShardBytes;
 import dev.dispatch.engine.overview.Overview;
 import dev.dispatch.engine.store.StoreStatus;
 import java.util.List;
@@ -32,7 +32,7 @@ class OutageDrainTests {
     private long seconds;
     private final HeapBudget heap = new HeapBudget(
             () -> CompletableFuture.completedFuture(new HeapUsage(
-                    Map.of(new RosterId("orders", 0), new RosterBytes(used, 0, 0)),
+                    Map.of(new ShardId("orders", 0), new ShardBytes(used, 0, 0)),
                     List.of(new HeapUsage.Heap("Other", 1 << 30, Set.of(), 0)),
                     1)),
             () -> 0);

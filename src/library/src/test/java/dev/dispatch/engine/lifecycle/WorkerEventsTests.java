@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.value.RosterEvents;
+import dev.dispatch.engine.model.value.ShardEvents;
 import dev.dispatch.worker.DeadLetterEvent;
 import dev.dispatch.worker.WorkerGaveUpEvent;
 import java.util.List;
@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.springframework.context.ApplicationEventPublisher;
 
 class WorkerEventsTests {
-    private static final RosterEvents GAVE_UP =
-            new RosterEvents(List.of(), List.of(new RosterEvents.GaveUp("Ada", 3, "broken", true)), List.of(), false);
+    private static final ShardEvents GAVE_UP =
+            new ShardEvents(List.of(), List.of(new ShardEvents.GaveUp("Ada", 3, "broken", true)), List.of(), false);
 
     private final Queue<Object> heard = new ConcurrentLinkedQueue<>();
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
@@ -35,7 +35,7 @@ class WorkerEventsTests {
             }
         };
         try (WorkerEvents events = new WorkerEvents(throwing, failures::add)) {
-            events.on("accounts", 0, new RosterEvents(List.of(letter), GAVE_UP.gaveUp(), List.of(), false));
+            events.on("accounts", 0, new ShardEvents(List.of(letter), GAVE_UP.gaveUp(), List.of(), false));
 
             await().untilAsserted(() -> assertThat(heard)
                     .containsExactly(

@@ -6,11 +6,11 @@ import dev.dispatch.engine.model.SaveLog.Comparison;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
 import dev.dispatch.engine.model.value.Acknowledgment;
 import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.RejectedWorker;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.List;
 import java.util.Objects;
@@ -19,13 +19,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** How a copy of a roster relates to the mark in the store. */
+/** How a copy of a shard relates to the version in the store. */
 class SaveLogTests {
 
-    private final WorkerRoster owner = WorkerRoster.stored(new Mark(7, 7), 1);
+    private final Shard owner = Shard.stored(new ShardVersion(7, 7), 1);
 
-    private static void enlist(WorkerRoster roster, String... names) {
-        roster.commands()
+    private static void enlist(Shard shard, String... names) {
+        shard.commands()
                 .enlist(
                         UUID.randomUUID(),
                         NewWorkers.of(Stream.of(names)
@@ -34,43 +34,43 @@ class SaveLogTests {
                         1);
     }
 
-    private static RosterCheckpoint checkpoint(WorkerRoster roster) {
-        return Objects.requireNonNull(roster.checkpoint());
+    private static ShardCheckpoint checkpoint(Shard shard) {
+        return Objects.requireNonNull(shard.checkpoint());
     }
 
-    private static Comparison show(WorkerRoster roster, Mark found) {
-        return roster.compare(roster.saveLog().storedMark(), found, 1);
+    private static Comparison show(Shard shard, ShardVersion found) {
+        return shard.compare(shard.saveLog().storedVersion(), found, 1);
     }
 
-    private RosterCheckpoint save() {
-        RosterCheckpoint saved = checkpoint(owner);
+    private ShardCheckpoint save() {
+        ShardCheckpoint saved = checkpoint(owner);
         assertThat(show(owner, saved.to())).isEqualTo(Comparison.PASSED);
         return saved;
     }
 
-    private WorkerRoster backup() {
-        return WorkerRoster.of(owner.snapshot());
+    private Shard backup() {
+        return Shard.of(owner.snapshot());
     }
 
     @Test
-    void rosterIsLoadedOnlyWhenTheStoreHasItsFreshMark() {
-        show(owner, new Mark(7, 7));
+    void shardIsLoadedOnlyWhenTheStoreHasItsFreshVersion() {
+        show(owner, new ShardVersion(7, 7));
         assertThat(owner.isLoaded()).isFalse();
-        assertThat(show(owner, Mark.NONE)).isEqualTo(Comparison.DIVERGED);
+        assertThat(show(owner, ShardVersion.NONE)).isEqualTo(Comparison.DIVERGED);
 
-        Mark fresh = save().to();
+        ShardVersion fresh = save().to();
 
         assertThat(owner.isLoaded()).isTrue();
-        assertThat(checkpoint(WorkerRoster.stored(new Mark(7, 7), 2)).to()).isNotEqualTo(fresh);
+        assertThat(checkpoint(Shard.stored(new ShardVersion(7, 7), 2)).to()).isNotEqualTo(fresh);
     }
 
     @Test
     void backupSavesOnlyWhatFollowsTheLateCommitOfItsFormerOwner() {
         save();
-        WorkerRoster backup = backup();
+        Shard backup = backup();
         enlist(owner, "Ada");
         enlist(backup, "Ada");
-        Mark late = checkpoint(owner).to();
+        ShardVersion late = checkpoint(owner).to();
         backup.saveLog().recordCheckpoint();
         enlist(backup, "Bob");
 
@@ -84,10 +84,10 @@ class SaveLogTests {
     @Test
     void copyWithAsManyButOtherChangesHasDiverged() {
         save();
-        WorkerRoster backup = backup();
+        Shard backup = backup();
         enlist(owner, "Ada");
         enlist(backup, "Bob");
-        Mark stored = save().to();
+        ShardVersion stored = save().to();
 
         assertThat(checkpoint(backup).to().number()).isEqualTo(stored.number());
         assertThat(show(backup, stored)).isEqualTo(Comparison.DIVERGED);
@@ -95,21 +95,21 @@ class SaveLogTests {
 
     @Test
     void storeThatWentBackGetsAllLivingWorkersOnce() {
-        Mark early = save().to();
+        ShardVersion early = save().to();
         enlist(owner, "Ada");
         save();
 
         assertThat(show(owner, early)).isEqualTo(Comparison.WENT_BACK);
 
-        RosterCheckpoint repair = save();
-        assertThat(repair).returns(early, RosterCheckpoint::from).returns(true, RosterCheckpoint::isFull);
+        ShardCheckpoint repair = save();
+        assertThat(repair).returns(early, ShardCheckpoint::from).returns(true, ShardCheckpoint::isFull);
         assertThat(repair.workers()).hasSize(1);
         assertThat(owner.checkpoint()).isNull();
     }
 
     @Test
-    void markThatWasReadBeforeASaveTellsNothing() {
-        Mark early = save().to();
+    void versionThatWasReadBeforeASaveTellsNothing() {
+        ShardVersion early = save().to();
         enlist(owner, "Ada");
         save();
 
@@ -126,13 +126,13 @@ class SaveLogTests {
         owner.saveLog().addWaitingCaller(new UUID(0, 1), 2, () -> "Bob"::equals);
         owner.saveLog().reject(List.of(new RejectedWorker("Ada", "too long")));
 
-        RosterCheckpoint saved = save();
+        ShardCheckpoint saved = save();
         assertThat(saved.workers()).extracting(WorkerSnapshot::name).containsExactly("Bob");
         assertThat(saved.acknowledgments())
                 .extracting(Acknowledgment::rejection)
                 .containsExactly("Ada (too long)", "");
 
-        WorkerRoster backup = backup();
+        Shard backup = backup();
         backup.retryRejected();
         assertThat(checkpoint(backup).workers())
                 .extracting(WorkerSnapshot::name)
@@ -146,13 +146,13 @@ class SaveLogTests {
         OutboxReceipt bob = new OutboxReceipt("Bob", 2, 1);
         enlist(owner, "Ada", "Bob");
         for (OutboxReceipt row : List.of(ada, bob)) {
-            owner.outbox().apply(row, owner.saveLog().storedMark(), () -> true, false, false, 1);
+            owner.outbox().apply(row, owner.saveLog().storedVersion(), () -> true, false, false, 1);
         }
         owner.saveLog().reject(List.of(new RejectedWorker("Ada", "too long")));
 
         assertThat(save().receipts()).containsExactly(bob);
 
-        WorkerRoster backup = backup();
+        Shard backup = backup();
         backup.retryRejected();
         assertThat(checkpoint(backup).receipts()).containsExactly(ada);
     }
@@ -166,7 +166,7 @@ class SaveLogTests {
                 IntStream.range(0, 66_000).mapToObj(number -> "job " + number).toArray(String[]::new));
         owner.terminate(UUID.randomUUID(), Selections.containing("job"), 2);
 
-        RosterCheckpoint saved = save();
+        ShardCheckpoint saved = save();
         assertThat(saved.isFull()).isTrue();
         assertThat(saved.workers())
                 .hasSizeLessThan(1_000)

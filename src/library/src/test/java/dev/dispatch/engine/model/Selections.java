@@ -3,7 +3,7 @@ package dev.dispatch.engine.model;
 import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.query.Selection;
 
-/** Short forms for the tests of rosters. */
+/** Short forms for the tests of shards. */
 public final class Selections {
     private Selections() {}
 

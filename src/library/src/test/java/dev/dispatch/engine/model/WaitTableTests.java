@@ -8,11 +8,11 @@ import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.Sender;
 import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.LoadCause;
-import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
+import dev.dispatch.engine.model.value.Poll;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.model.value.StateChange;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResult.Outcome;
@@ -72,7 +72,7 @@ class WaitTableTests {
     private static final long HOUR = 3_600_000;
 
     private final List<TurnResult> results = new ArrayList<>();
-    private WorkerRoster roster = new WorkerRoster();
+    private Shard shard = new Shard();
     private UUID process = UUID.randomUUID();
     private long now = 1_000;
     private long token = 1;
@@ -121,22 +121,22 @@ class WaitTableTests {
         int paused = wait.isPaused() ? 1 : 0;
         assertThat(new Status<>(NAME, 0, "", null, entry().paused(), PresentFailure.text(worker())).gaveUp())
                 .isEqualTo(gaveUp == 1);
-        assertThat(roster.names(Selection.ALL.inCondition(Selection.Condition.GAVE_UP, 0, now)))
+        assertThat(shard.names(Selection.ALL.inCondition(Selection.Condition.GAVE_UP, 0, now)))
                 .hasSize(gaveUp);
-        assertThat(roster.names(Selection.ALL.inCondition(Selection.Condition.PAUSED, 0, now)))
+        assertThat(shard.names(Selection.ALL.inCondition(Selection.Condition.PAUSED, 0, now)))
                 .hasSize(paused);
-        assertThat(List.of(roster.count().gaveUp(), (long) roster.overview(now).gaveUp()))
+        assertThat(List.of(shard.count().gaveUp(), (long) shard.overview(now).gaveUp()))
                 .containsOnly((long) gaveUp);
-        assertThat(List.of(roster.count().paused(), (long) roster.overview(now).paused()))
+        assertThat(List.of(shard.count().paused(), (long) shard.overview(now).paused()))
                 .containsOnly((long) paused);
-        assertThat(roster.names(Selection.ALL.inCondition(Selection.Condition.FAILING, 0, now)))
+        assertThat(shard.names(Selection.ALL.inCondition(Selection.Condition.FAILING, 0, now)))
                 .hasSize(PresentFailure.text(worker()) == null ? 0 : 1);
     }
 
     /** Brings the worker into a wait. A paused worker stays in the wait before its pause, until {@link #happen}. */
     private void reach(WaitReason wait) {
         NewWorker worker = new NewWorker(NAME, new byte[] {1}, Deadline.planned(now, 1));
-        roster.commands().enlist(UUID.randomUUID(), NewWorkers.of(List.of(worker)), now);
+        shard.commands().enlist(UUID.randomUUID(), NewWorkers.of(List.of(worker)), now);
         switch (wait) {
             case SCHEDULE, PAUSED -> {}
             case DELAY, PAUSED_IN_DELAY -> happen("retryAfter", false);
@@ -181,14 +181,14 @@ class WaitTableTests {
             case "resume" -> control(Control.RESUME);
             case "retry" -> control(Control.RETRY);
             case "deploy" ->
-                roster.commands()
+                shard.commands()
                         .reschedule(List.of(new CommandHandler.NewDeadline(
                                 NAME, entry().revision(), Deadline.planned(worker().nextTurnAt(), 2))));
             case "failover" -> failOver();
             case "restart" -> {
                 WorkerSnapshot last = worker();
-                roster = WorkerRoster.stored(Mark.NONE, 1);
-                roster.restore(new WorkerSnapshot(
+                shard = Shard.stored(ShardVersion.NONE, 1);
+                shard.restore(new WorkerSnapshot(
                         NAME,
                         SimulatedRows.stored(last.entry()),
                         last.enlistedAt(),
@@ -196,14 +196,14 @@ class WaitTableTests {
                         last.nextTurnAt(),
                         0,
                         null));
-                roster.finishLoad(LoadCause.START, now);
+                shard.finishLoad(LoadCause.START, now);
             }
             default -> throw new IllegalArgumentException(event);
         }
     }
 
     private void update(StateChange change) {
-        assertThat(roster.commands()
+        assertThat(shard.commands()
                         .update(
                                 UUID.randomUUID(),
                                 NAME,
@@ -217,7 +217,7 @@ class WaitTableTests {
     }
 
     private void control(Control action) {
-        roster.commands().control(UUID.randomUUID(), Selection.ALL, action, now);
+        shard.commands().control(UUID.randomUUID(), Selection.ALL, action, now);
     }
 
     private void pauseIf(boolean isPaused) {
@@ -227,9 +227,9 @@ class WaitTableTests {
     }
 
     private void failOver() {
-        roster = WorkerRoster.of(roster.snapshot());
+        shard = Shard.of(shard.snapshot());
         process = UUID.randomUUID();
-        exchange(0);
+        poll(0);
     }
 
     private void crash(boolean isPaused) {
@@ -246,19 +246,19 @@ class WaitTableTests {
     }
 
     private void beginTurn() {
-        now = Math.max(now, roster.nextDueAt());
-        exchange(1);
+        now = Math.max(now, shard.nextDueAt());
+        poll(1);
         assertThat(entry().runningAttempt().message()).isNull();
     }
 
     /** The message is older than the turn, so it goes first. One that gives up has failed before. */
     private void receive(Outcome outcome, boolean movesTurn, boolean isPaused) {
         Message message = new Message(UUID.randomUUID(), NAME, "Note", new byte[] {1}, null, 0, null, null);
-        roster.mail().send(message, null, KeyCheck.NONE, 10, 0);
-        exchange(1);
+        shard.mail().send(message, null, KeyCheck.NONE, 10, 0);
+        poll(1);
         if (outcome == Outcome.GAVE_UP) {
             end(Outcome.FAILED, Deadline.planned(0, 1), "down");
-            exchange(1);
+            poll(1);
         }
         assertThat(entry().isReceiving()).isTrue();
         pauseIf(isPaused);
@@ -269,20 +269,19 @@ class WaitTableTests {
         WorkerEntry.Attempt attempt = entry().runningAttempt();
         results.add(new TurnResult(
                 NAME, attempt.token(), attempt.turnKey(), null, next, failure, outcome, 1, null, 0, null));
-        exchange(0);
+        poll(0);
     }
 
-    private void exchange(int limit) {
-        Exchange.Request request = Exchange.Request.of(Set.of(process), limit, Exchange.Request.Option.TAKES_SUSPECT);
+    private void poll(int limit) {
+        Poll.Request request = Poll.Request.of(Set.of(process), limit, Poll.Request.Option.TAKES_SUSPECT);
         Sender sender = new Sender(process, Instant.ofEpochMilli(now));
-        roster.exchange(
-                new Exchange(sender, process, "web-1", request, token, TurnResults.of(results), new long[0], 0));
+        shard.poll(new Poll(sender, process, "web-1", request, token, TurnResults.of(results), new long[0], 0));
         token += 2;
         results.clear();
     }
 
     private WorkerSnapshot worker() {
-        return Objects.requireNonNull(roster.find(NAME));
+        return Objects.requireNonNull(shard.find(NAME));
     }
 
     private WorkerEntry entry() {

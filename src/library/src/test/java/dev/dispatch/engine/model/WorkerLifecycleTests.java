@@ -12,7 +12,7 @@ class WorkerLifecycleTests {
     private final EntryColumns workers = new EntryColumns(new TurnLoopNotifier());
     private final ChangeTracker changes = new ChangeTracker(workers, null);
     private final WorkerLifecycle lifecycle =
-            new WorkerLifecycle(new Population(workers, changes, new RosterStatistics(workers)), workers, changes);
+            new WorkerLifecycle(new Population(workers, changes, new ShardStatistics(workers)), workers, changes);
 
     @Test
     void eventThatIsNotAllowedChangesNothing() {

@@ -15,23 +15,23 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Merges of workers whose turns run once give the same roster at each replica. */
+/** Merges of workers whose turns run once give the same shard at each replica. */
 class WorkerMergeTests {
     private static final long NOW = 1_000;
 
-    private static WorkerRoster withAda() {
-        WorkerRoster roster = new WorkerRoster();
-        roster.commands()
+    private static Shard withAda() {
+        Shard shard = new Shard();
+        shard.commands()
                 .enlist(
                         new UUID(0, 1),
                         NewWorkers.of(List.of(new NewWorker("Ada", new byte[] {1}, Deadline.planned(NOW, 1)))),
                         NOW);
-        return roster;
+        return shard;
     }
 
     @Test
     void orderOfAMergeIsIrrelevantAtEqualVersions() {
-        WorkerRoster held = withAda();
+        Shard held = withAda();
         held.commands()
                 .update(
                         new UUID(0, 2),
@@ -43,36 +43,36 @@ class WorkerMergeTests {
                         Deadline.planned(NOW, 1),
                         NOW); // is outdated
 
-        assertThat(WorkerRoster.merge(held, withAda()).nextDueAt())
-                .isEqualTo(WorkerRoster.merge(withAda(), held).nextDueAt());
+        assertThat(Shard.merge(held, withAda()).nextDueAt())
+                .isEqualTo(Shard.merge(withAda(), held).nextDueAt());
     }
 
-    private static WorkerRoster withoutAda() {
+    private static Shard withoutAda() {
         return terminated(withAda());
     }
 
-    private static WorkerRoster terminated(WorkerRoster roster) {
-        roster.terminate(new UUID(0, 2), Selection.of("Ada"), NOW);
-        return roster;
+    private static Shard terminated(Shard shard) {
+        shard.terminate(new UUID(0, 2), Selection.of("Ada"), NOW);
+        return shard;
     }
 
-    private static String ada(WorkerRoster roster) {
-        WorkerSnapshot ada = roster.find("Ada");
+    private static String ada(Shard shard) {
+        WorkerSnapshot ada = shard.find("Ada");
         return ada == null ? "gone" : ada.entry().paused() ? "paused" : "running";
     }
 
-    private static List<String> adaInBothOrders(WorkerRoster a, WorkerRoster b) {
-        return List.of(ada(WorkerRoster.merge(a, b)), ada(WorkerRoster.merge(b, a)));
+    private static List<String> adaInBothOrders(Shard a, Shard b) {
+        return List.of(ada(Shard.merge(a, b)), ada(Shard.merge(b, a)));
     }
 
-    private static WorkerRoster copy(WorkerRoster roster) {
-        return WorkerRoster.of(roster.snapshot());
+    private static Shard copy(Shard shard) {
+        return Shard.of(shard.snapshot());
     }
 
-    private static void enlist(WorkerRoster roster, Stream<String> names, long now) {
+    private static void enlist(Shard shard, Stream<String> names, long now) {
         List<NewWorker> workers = names.map(name -> new NewWorker(name, new byte[] {1}, Deadline.planned(now, 1)))
                 .toList();
-        roster.commands().enlist(UUID.randomUUID(), NewWorkers.of(workers), now);
+        shard.commands().enlist(UUID.randomUUID(), NewWorkers.of(workers), now);
     }
 
     private static Stream<String> names(String prefix, int count) {
@@ -80,16 +80,16 @@ class WorkerMergeTests {
     }
 
     @Test
-    void latestEndsOfAFullRosterRemoveTheirWorkersAndNoOthers() {
+    void latestEndsOfAFullShardRemoveTheirWorkersAndNoOthers() {
         long now = Instant.parse("2027-03-01T00:00:00.001Z").toEpochMilli();
-        WorkerRoster side = new WorkerRoster();
+        Shard side = new Shard();
         enlist(side, names("old ", 40_000), now);
         side.terminate(UUID.randomUUID(), Selections.containing("old"), now);
         enlist(side, Stream.concat(names("ends ", 32_768), names("stays ", 1_000)), now);
-        WorkerRoster other = copy(side);
+        Shard other = copy(side);
         side.terminate(UUID.randomUUID(), Selections.containing("ends"), now + 120_001);
 
-        assertThat(WorkerRoster.merge(other, copy(side)).names(Selection.ALL))
+        assertThat(Shard.merge(other, copy(side)).names(Selection.ALL))
                 .hasSize(1_000)
                 .allMatch(name -> name.startsWith("stays"));
         assertThat(side.bookkeepingBytes()).isLessThanOrEqualTo(65_536 * 18 + 4 * 27); // with four commands
@@ -97,7 +97,7 @@ class WorkerMergeTests {
 
     @Test
     void namesakeThatEnlistsAfterAnEndSurvivesAMerge() {
-        WorkerRoster again = copy(withoutAda());
+        Shard again = copy(withoutAda());
         enlist(again, Stream.of("Ada"), NOW - 1); // by a clock that is behind
 
         assertThat(adaInBothOrders(again, withoutAda())).containsOnly("running");
@@ -105,7 +105,7 @@ class WorkerMergeTests {
 
     @Test
     void tombstoneStaysForAnHourAndAtMostThreeMinutesMore() {
-        WorkerRoster side = withoutAda();
+        Shard side = withoutAda();
         enlist(side, Stream.of("Bob"), NOW + 1_800_000);
         side.terminate(UUID.randomUUID(), Selections.containing("Bob"), NOW + 3_600_000);
         assertThat(adaInBothOrders(side, withAda())).containsOnly("gone");

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store;
 
-import static dev.dispatch.engine.cluster.FakeCluster.ROSTER;
+import static dev.dispatch.engine.cluster.FakeCluster.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyLong;
@@ -14,16 +14,16 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.FakeCluster;
-import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
+import dev.dispatch.engine.cluster.protocol.ShardQuery;
 import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.metrics.Meters;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.outbox.ApplyOutbox;
@@ -48,7 +48,7 @@ import org.mockito.ArgumentCaptor;
 import org.mockito.InOrder;
 import org.springframework.util.ReflectionUtils;
 
-/** Single steps of the loop, with one roster and a model of the database. */
+/** Single steps of the loop, with one shard and a model of the database. */
 class CommitLoopTests {
 
     private final FakeCluster cluster = new FakeCluster();
@@ -70,7 +70,7 @@ class CommitLoopTests {
     }
 
     @Test
-    void idleRosterIsNotPolledAndItsNextChangeIsSavedInTheNextReview() {
+    void idleShardIsNotPolledAndItsNextChangeIsSavedInTheNextReview() {
         review();
         review();
         cluster.received.clear();
@@ -85,11 +85,11 @@ class CommitLoopTests {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void idleRosterThatHasVanishedIsLoadedAgainAndItsTurnLoopIsTold(boolean isNoticed) {
+    void idleShardThatHasVanishedIsLoadedAgainAndItsTurnLoopIsTold(boolean isNoticed) {
         enlist("Ada");
         review();
         review();
-        clearInvocations(cluster.rosters);
+        clearInvocations(cluster.shards);
         cluster.entry.setValue(null);
 
         if (isNoticed) {
@@ -99,47 +99,47 @@ class CommitLoopTests {
         }
         review();
 
-        assertThat(cluster.roster().size()).isOne();
-        verify(cluster.rosters).announceLoad();
+        assertThat(cluster.shard().size()).isOne();
+        verify(cluster.shards).announceLoad();
     }
 
     @Test
-    void idleRosterIsComparedInANewEpochAtOnce() {
+    void idleShardIsComparedInANewEpochAtOnce() {
         review();
         review();
         cluster.permit = Permit.granted(2, 2);
 
         review();
 
-        assertThat(cluster.roster().summary().comparedIn()).isEqualTo(2);
+        assertThat(cluster.shard().summary().comparedIn()).isEqualTo(2);
     }
 
     @Test
-    void lateMarkOfAnIdleRosterIsDroppedByTheNextReview() {
+    void lateVersionOfAnIdleShardIsDroppedByTheNextReview() {
         cluster.delayAnswersTo(SaveCommand.Summarize.class);
         loop.requestReview();
-        loop.step(false); // drops the mark
+        loop.step(false); // drops the version
         cluster.deliverAnswers();
-        cluster.delayAnswersTo(RosterQuery.IfCompared.class);
+        cluster.delayAnswersTo(ShardQuery.IfCompared.class);
         assertThat(marksForWakeUpCall()).isEmpty();
         cluster.deliverAnswers();
         enlist("Ada");
-        RosterCheckpoint saved = Objects.requireNonNull(cluster.roster().checkpoint());
-        rows.commit(0, Map.of(ROSTER, saved), 0);
-        cluster.roster().compare(saved.from(), saved.to(), 0);
+        ShardCheckpoint saved = Objects.requireNonNull(cluster.shard().checkpoint());
+        rows.commit(0, Map.of(SHARD, saved), 0);
+        cluster.shard().compare(saved.from(), saved.to(), 0);
         for (int reviews = 0; reviews < 3; reviews++) {
             loop.requestReview();
             loop.step(false);
         }
-        assertThat(marksForWakeUpCall()).containsEntry(ROSTER, saved.from());
+        assertThat(marksForWakeUpCall()).containsEntry(SHARD, saved.from());
 
         review();
 
-        assertThat(marksForWakeUpCall()).containsEntry(ROSTER, saved.to());
+        assertThat(marksForWakeUpCall()).containsEntry(SHARD, saved.to());
     }
 
     @Test
-    void lateRosterDoesNotHideAnOutage() {
+    void lateShardDoesNotHideAnOutage() {
         enlist("Ada");
         writesFail = true;
         review();
@@ -161,7 +161,7 @@ class CommitLoopTests {
         cluster.delayAnswersTo(SaveCommand.TakeCheckpoint.class);
         review();
         enlist("Ada");
-        loop.requestSave(ROSTER.kind(), ROSTER.key());
+        loop.requestSave(SHARD.kind(), SHARD.key());
         loop.step(false);
 
         cluster.deliverAnswers();
@@ -179,7 +179,7 @@ class CommitLoopTests {
         review();
 
         commitRow("Bob");
-        assertThat(cluster.roster().find("Bob")).isNotNull();
+        assertThat(cluster.shard().find("Bob")).isNotNull();
         cluster.deliverOldestAnswer();
         review();
         cluster.deliverAnswers();
@@ -214,17 +214,17 @@ class CommitLoopTests {
         cluster.deliverAnswers();
         review();
 
-        assertThat(cluster.roster().find("Ada")).isNotNull();
+        assertThat(cluster.shard().find("Ada")).isNotNull();
     }
 
     @Test
-    void lateRosterDoesNotHoldUpTheCheckForLostRows() {
-        cluster.delayAnswersTo(RosterQuery.FindHits.class);
+    void lateShardDoesNotHoldUpTheCheckForLostRows() {
+        cluster.delayAnswersTo(ShardQuery.FindHits.class);
         enlist("Ada");
 
         review();
 
-        assertThat(cluster.received).hasAtLeastOneElementOfType(RosterQuery.FindHits.class);
+        assertThat(cluster.received).hasAtLeastOneElementOfType(ShardQuery.FindHits.class);
         assertThat(cluster.millis).isLessThan(2_500);
         assertThat(rows.workers).containsOnlyKeys("Ada");
     }
@@ -236,19 +236,19 @@ class CommitLoopTests {
 
         review();
 
-        verify(relay).continuePass(eq(Map.of(ROSTER, rows.mark(ROSTER))), any());
+        verify(relay).continuePass(eq(Map.of(SHARD, rows.version(SHARD))), any());
     }
 
     @Test
     void workersOfWakeUpCallsShareAPageAndWaitForNoReview() {
         review();
         makePassDue();
-        Set<WorkerId> workers = Set.of(new WorkerId(ROSTER, "Ada"), new WorkerId(ROSTER, "Bob"));
+        Set<WorkerId> workers = Set.of(new WorkerId(SHARD, "Ada"), new WorkerId(SHARD, "Bob"));
 
         workers.forEach(worker -> loop.requestRelay(List.of(worker)));
         loop.step(false);
 
-        verify(relay).applyWorkers(eq(workers), eq(Map.of(ROSTER, rows.mark(ROSTER))), any());
+        verify(relay).applyWorkers(eq(workers), eq(Map.of(SHARD, rows.version(SHARD))), any());
         verify(relay, never()).requestPass();
         verify(relay, never()).continuePass(any(), any());
     }
@@ -256,8 +256,8 @@ class CommitLoopTests {
     @Test
     void workerOfASingleCommitGoesBeforeBatchesThatOverflow() {
         review();
-        WorkerId paid = new WorkerId(ROSTER, "Paid");
-        WorkerId placed = new WorkerId(ROSTER, "Placed");
+        WorkerId paid = new WorkerId(SHARD, "Paid");
+        WorkerId placed = new WorkerId(SHARD, "Placed");
 
         loop.requestRelay(Collections.nCopies(1_000, placed));
         loop.requestRelay(List.of(paid));
@@ -269,18 +269,18 @@ class CommitLoopTests {
     }
 
     @Test
-    void relayGetsTheMarkOfTheLastSaveWithoutAskingTheRoster() {
+    void relayGetsTheVersionOfTheLastSaveWithoutAskingTheShard() {
         enlist("Ada");
         review();
         review();
         cluster.received.clear();
 
-        assertThat(marksForWakeUpCall()).containsEntry(ROSTER, rows.mark(ROSTER));
+        assertThat(marksForWakeUpCall()).containsEntry(SHARD, rows.version(SHARD));
         assertThat(cluster.received).isEmpty();
     }
 
     @Test
-    void relayGetsNoMarkFromBeforeTheLossOfAnInstance() {
+    void relayGetsNoVersionFromBeforeTheLossOfAnInstance() {
         cluster.permit = Permit.granted(2, 2);
 
         assertThat(marksForWakeUpCall()).isEmpty();
@@ -290,17 +290,17 @@ class CommitLoopTests {
     @ValueSource(booleans = {false, true})
     void relayLearnsOfTheSaveOfAnotherInstanceByAReviewOrARefusal(boolean isRefused) {
         enlist("Ada");
-        RosterCheckpoint saved = Objects.requireNonNull(cluster.roster().checkpoint());
-        rows.commit(0, Map.of(ROSTER, saved), 0);
+        ShardCheckpoint saved = Objects.requireNonNull(cluster.shard().checkpoint());
+        rows.commit(0, Map.of(SHARD, saved), 0);
         if (isRefused) {
-            loop.requestSave(ROSTER.kind(), ROSTER.key());
+            loop.requestSave(SHARD.kind(), SHARD.key());
             loop.step(false);
         } else {
             loop.requestReview();
         }
-        cluster.roster().compare(saved.from(), saved.to(), 0);
+        cluster.shard().compare(saved.from(), saved.to(), 0);
 
-        assertThat(marksForWakeUpCall()).containsEntry(ROSTER, saved.to());
+        assertThat(marksForWakeUpCall()).containsEntry(SHARD, saved.to());
     }
 
     @ParameterizedTest
@@ -309,7 +309,7 @@ class CommitLoopTests {
         review();
         makePassDue();
 
-        loop.requestRelay(Collections.nCopies(workers, new WorkerId(ROSTER, "Ada")));
+        loop.requestRelay(Collections.nCopies(workers, new WorkerId(SHARD, "Ada")));
         loop.step(false);
 
         verify(relay).requestPass();
@@ -332,7 +332,7 @@ class CommitLoopTests {
         when(relay.applyWorkers(any(), any(), any())).thenThrow(new StoreException("No connection", false));
         review();
         makePassDue();
-        loop.requestRelay(List.of(new WorkerId(ROSTER, "Ada")));
+        loop.requestRelay(List.of(new WorkerId(SHARD, "Ada")));
         loop.step(false);
 
         loop.step(false);
@@ -386,10 +386,10 @@ class CommitLoopTests {
     }
 
     @Test
-    void shutdownSavesCallsWhileItWaitsForARoster() {
+    void shutdownSavesCallsWhileItWaitsForAShard() {
         cluster.delayAnswersTo(SaveCommand.QueueDeferredChanges.class);
         enlist("Ada");
-        loop.requestSave(ROSTER.kind(), ROSTER.key());
+        loop.requestSave(SHARD.kind(), SHARD.key());
 
         assertThat(loop.step(true)).isNotEqualTo(CommitLoop.DONE);
 
@@ -415,18 +415,18 @@ class CommitLoopTests {
     }
 
     @Test
-    void relayGetsTheMarkThatAComparisonHasFound() {
+    void relayGetsTheVersionThatAComparisonHasFound() {
         enlist("Ada");
-        RosterCheckpoint saved = Objects.requireNonNull(cluster.roster().checkpoint());
-        rows.commit(0, Map.of(ROSTER, saved), 0);
-        assertThat(marksForWakeUpCall()).containsEntry(ROSTER, saved.from());
+        ShardCheckpoint saved = Objects.requireNonNull(cluster.shard().checkpoint());
+        rows.commit(0, Map.of(SHARD, saved), 0);
+        assertThat(marksForWakeUpCall()).containsEntry(SHARD, saved.from());
         clearInvocations(relay);
 
         cluster.millis += 5_000;
         cluster.delayAnswersTo(SaveCommand.TakeCheckpoint.class);
         review();
 
-        assertThat(marksForWakeUpCall()).containsEntry(ROSTER, saved.to());
+        assertThat(marksForWakeUpCall()).containsEntry(SHARD, saved.to());
     }
 
     @Test
@@ -439,12 +439,12 @@ class CommitLoopTests {
         assertThat(rows.workers).containsKey("Ada");
     }
 
-    private Map<RosterId, Mark> marksForWakeUpCall() {
-        loop.requestRelay(List.of(new WorkerId(ROSTER, "Ada")));
+    private Map<ShardId, ShardVersion> marksForWakeUpCall() {
+        loop.requestRelay(List.of(new WorkerId(SHARD, "Ada")));
         loop.step(false);
-        ArgumentCaptor<Map<RosterId, Mark>> marks = ArgumentCaptor.captor();
-        verify(relay, atLeastOnce()).applyWorkers(any(), marks.capture(), any());
-        return marks.getValue();
+        ArgumentCaptor<Map<ShardId, ShardVersion>> versions = ArgumentCaptor.captor();
+        verify(relay, atLeastOnce()).applyWorkers(any(), versions.capture(), any());
+        return versions.getValue();
     }
 
     private CommitLoop loop(OutboxRelay outbox) {
@@ -460,7 +460,7 @@ class CommitLoopTests {
                 ReflectionUtils::rethrowRuntimeException,
                 clock,
                 cluster::nanos);
-        created.serve(Map.of(ROSTER.kind(), cluster.rosters));
+        created.serve(Map.of(SHARD.kind(), cluster.shards));
         return created;
     }
 
@@ -468,7 +468,7 @@ class CommitLoopTests {
         OutboxRelay.Kind kind = mock();
         when(kind.isWritable()).thenReturn(true);
         when(kind.reserveForRow(anyLong())).thenReturn(true);
-        loop = loop(table().relay(Map.of(ROSTER.kind(), kind), clock));
+        loop = loop(table().relay(Map.of(SHARD.kind(), kind), clock));
         review();
         return kind;
     }
@@ -476,7 +476,7 @@ class CommitLoopTests {
     /** Enlists a worker by the outbox, and takes the step of its wake-up call. */
     private void commitRow(String name) {
         NewWorker worker = new NewWorker(name, new byte[] {'1'}, Deadline.planned(0, 1));
-        OutboxRow row = new OutboxRow(rows.nextOutboxId(), ROSTER, OutboxRow.Operation.ENLIST, 1, name, worker, null);
+        OutboxRow row = new OutboxRow(rows.nextOutboxId(), SHARD, OutboxRow.Operation.ENLIST, 1, name, worker, null);
         rows.outbox.put(row.id(), row);
         loop.requestRelay(List.of(row.workerId()));
         loop.step(false);
@@ -494,7 +494,7 @@ class CommitLoopTests {
     }
 
     private void enlist(String name) {
-        assertThat(FakeCluster.enlistCommand(name).run(cluster.roster())).isOne();
+        assertThat(FakeCluster.enlistCommand(name).run(cluster.shard())).isOne();
     }
 
     private void review() {
@@ -522,7 +522,7 @@ class CommitLoopTests {
         };
         return new SimulatedTable(connection) {
             @Override
-            public Outcome commit(long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now) {
+            public Outcome commit(long epoch, Map<ShardId, ShardCheckpoint> checkpoints, long now) {
                 return connection.write(stored -> stored.commit(epoch, checkpoints, now));
             }
         };

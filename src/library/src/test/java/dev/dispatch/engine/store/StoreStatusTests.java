@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.model.SaveLog.Summary;
-import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.roster.ShardId;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.settings.DispatchProperties.Acknowledge;
 import java.time.Duration;
 import java.util.Map;
@@ -32,8 +32,8 @@ class StoreStatusTests {
 
     @Test
     void workersAreAtRiskWhenTheStoreIsFarBehind() {
-        Summary behind = new Summary(1, Mark.NONE, 1, 1, true, 1, 0, 0, 0);
-        status.report(Map.of(new RosterId("orders", 0), behind), System.nanoTime());
+        Summary behind = new Summary(1, ShardVersion.NONE, 1, 1, true, 1, 0, 0, 0);
+        status.report(Map.of(new ShardId("orders", 0), behind), System.nanoTime());
         assertThat(isSafeAfter(Duration.ofSeconds(20))).isTrue();
         assertThat(isSafeAfter(Duration.ofSeconds(31))).isFalse();
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.model.SaveLog;
-import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.roster.ShardId;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.settings.DispatchProperties.Acknowledge;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -29,12 +29,13 @@ class TurnSaveRateTests {
         AtomicLong nanos = new AtomicLong();
         StoreStatus status = new StoreStatus(Meters.NONE, Acknowledge.PREFER_STORED, () -> 0);
         TurnSaveRate rate = new TurnSaveRate(status, nanos::get);
-        SaveLog.Summary summary = new SaveLog.Summary(1, Mark.NONE, 0, 0, false, 0, 0, workers, workers * stateBytes);
+        SaveLog.Summary summary =
+                new SaveLog.Summary(1, ShardVersion.NONE, 0, 0, false, 0, 0, workers, workers * stateBytes);
 
         int saves = 0;
         for (int second = 0; second < 60; second++) {
             nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
-            saves += rate.chooseDue(Map.of(new RosterId("orders", 0), summary)).size();
+            saves += rate.chooseDue(Map.of(new ShardId("orders", 0), summary)).size();
         }
 
         assertThat(saves).isEqualTo(savesInAMinute);

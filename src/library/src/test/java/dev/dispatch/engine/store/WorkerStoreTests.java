@@ -14,7 +14,7 @@ import static org.mockito.Mockito.withSettings;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.cluster.FakeCluster;
-import dev.dispatch.engine.cluster.Rosters;
+import dev.dispatch.engine.cluster.Shards;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.instances.Gate;
 import dev.dispatch.engine.instances.Instance;
@@ -22,18 +22,18 @@ import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.instances.PermitSource;
 import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.model.Selections;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.query.Paging;
 import dev.dispatch.engine.model.query.Selection;
-import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.roster.Sender;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.Exchange;
-import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.Poll;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
@@ -82,16 +82,16 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** The store on SQLite, with seven kinds of real rosters and no cluster. */
+/** The store on SQLite, with seven kinds of real shards and no cluster. */
 class WorkerStoreTests {
     private static final List<String> KINDS = List.of("a", "b", "c", "d", "e", "f", "g");
     private static final Set<Integer> OWN = IntStream.range(0, 53).boxed().collect(Collectors.toSet());
-    private static final RosterId FIRST = new RosterId("a", 0);
-    private static final RosterId OF_ANOTHER_INSTANCE = new RosterId("a", 53);
+    private static final ShardId FIRST = new ShardId("a", 0);
+    private static final ShardId OF_ANOTHER_INSTANCE = new ShardId("a", 53);
     private static final UUID HERE = new UUID(0, 1);
     private static final long LONG_AGO = 1_000;
 
-    private final Map<RosterId, WorkerRoster> cluster = new ConcurrentHashMap<>();
+    private final Map<ShardId, Shard> cluster = new ConcurrentHashMap<>();
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
 
     /** Each is one statement, or one transaction. */
@@ -131,7 +131,7 @@ class WorkerStoreTests {
         Database database = new Database(pool, Dialects.SQLITE, "the store", WorkerSchema.names("shop"));
         table = new WorkerTable(new WorkerSchema(database, true), "shop") {
             @Override
-            public Outcome commit(long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now) {
+            public Outcome commit(long epoch, Map<ShardId, ShardCheckpoint> checkpoints, long now) {
                 commits.incrementAndGet();
                 onCommit.run();
                 return super.commit(epoch, checkpoints, now);
@@ -155,8 +155,8 @@ class WorkerStoreTests {
         assertThat(failures).isEmpty();
     }
 
-    private Map<String, Rosters> kinds() {
-        return KINDS.stream().collect(Collectors.toMap(kind -> kind, this::rosters));
+    private Map<String, Shards> kinds() {
+        return KINDS.stream().collect(Collectors.toMap(kind -> kind, this::shards));
     }
 
     private static Instances instances() {
@@ -170,7 +170,7 @@ class WorkerStoreTests {
     private void start() {
         HazelcastInstance member = mock();
         when(member.getUserContext()).thenReturn(new ConcurrentHashMap<>());
-        Map<String, Rosters> kinds = kinds();
+        Map<String, Shards> kinds = kinds();
         Map<String, OutboxRelay.Kind> relayed = new HashMap<>();
         Map<String, Duration> keepEnded = new HashMap<>();
         for (String kind : kinds.keySet()) {
@@ -207,55 +207,55 @@ class WorkerStoreTests {
         return created;
     }
 
-    private Rosters rosters(String kind) {
-        Rosters rosters = mock(Rosters.class, withSettings().stubOnly());
-        when(rosters.own()).thenReturn(OWN);
-        when(rosters.all()).thenReturn(IntStream.range(0, 54).boxed().collect(Collectors.toSet()));
-        when(rosters.isServed()).thenReturn(true);
-        when(rosters.submit(anyInt(), any())).then(call -> {
-            Object answer = process(new RosterId(kind, call.getArgument(0)), call.getArgument(1));
-            if (!(answer instanceof RosterCheckpoint)) {
+    private Shards shards(String kind) {
+        Shards shards = mock(Shards.class, withSettings().stubOnly());
+        when(shards.own()).thenReturn(OWN);
+        when(shards.all()).thenReturn(IntStream.range(0, 54).boxed().collect(Collectors.toSet()));
+        when(shards.isServed()).thenReturn(true);
+        when(shards.submit(anyInt(), any())).then(call -> {
+            Object answer = process(new ShardId(kind, call.getArgument(0)), call.getArgument(1));
+            if (!(answer instanceof ShardCheckpoint)) {
                 return completedFuture(answer);
             }
             questionsForBackups.incrementAndGet();
             return backupsAnswer.thenApply(answered -> answer);
         });
-        when(rosters.submit(anySet(), any())).then(call -> {
+        when(shards.submit(anySet(), any())).then(call -> {
             Map<Integer, Object> answers = new HashMap<>();
             for (int key : call.<Set<Integer>>getArgument(0)) {
-                answers.computeIfAbsent(key, absent -> process(new RosterId(kind, key), call.getArgument(1)));
+                answers.computeIfAbsent(key, absent -> process(new ShardId(kind, key), call.getArgument(1)));
             }
             return completedFuture(answers);
         });
-        return rosters;
+        return shards;
     }
 
-    private @Nullable Object process(RosterId id, EntryProcessor<Integer, WorkerRoster, ?> command) {
-        Map.Entry<Integer, WorkerRoster> entry = new AbstractMap.SimpleEntry<>(id.key(), cluster.get(id));
+    private @Nullable Object process(ShardId id, EntryProcessor<Integer, Shard, ?> command) {
+        Map.Entry<Integer, Shard> entry = new AbstractMap.SimpleEntry<>(id.key(), cluster.get(id));
         Object answer = command.process(entry);
         cluster.compute(id, (key, before) -> entry.getValue());
         return answer;
     }
 
-    private WorkerRoster roster(RosterId id) {
+    private Shard shard(ShardId id) {
         return Objects.requireNonNull(cluster.get(id));
     }
 
-    /** Loads one empty roster without a loop. */
-    private void load(RosterId id) {
-        WorkerRoster roster = WorkerRoster.stored(Mark.NONE, 1);
-        RosterCheckpoint first = Objects.requireNonNull(roster.checkpoint());
+    /** Loads one empty shard without a loop. */
+    private void load(ShardId id) {
+        Shard shard = Shard.stored(ShardVersion.NONE, 1);
+        ShardCheckpoint first = Objects.requireNonNull(shard.checkpoint());
         table.commit(0, Map.of(id, first), 0);
-        roster.compare(Mark.NONE, first.to(), 0);
-        cluster.put(id, roster);
+        shard.compare(ShardVersion.NONE, first.to(), 0);
+        cluster.put(id, shard);
     }
 
-    private List<WorkerSnapshot> exchange(WorkerRoster roster, UUID home, int limit, List<TurnResult> results) {
-        return roster.exchange(new Exchange(
+    private List<WorkerSnapshot> poll(Shard shard, UUID home, int limit, List<TurnResult> results) {
+        return shard.poll(new Poll(
                         new Sender(home, Instant.EPOCH),
                         home,
                         "web-1",
-                        Exchange.Request.of(Set.of(home), limit),
+                        Poll.Request.of(Set.of(home), limit),
                         tokens.getAndAdd(limit + 1),
                         TurnResults.of(results),
                         new long[0],
@@ -263,9 +263,9 @@ class WorkerStoreTests {
                 .due();
     }
 
-    /** Lets so many workers take a turn that the roster does not list. */
-    private void takeTurns(RosterId id, int count) {
-        List<TurnResult> results = exchange(roster(id), HERE, count, List.of()).stream()
+    /** Lets so many workers take a turn that the shard does not list. */
+    private void takeTurns(ShardId id, int count) {
+        List<TurnResult> results = poll(shard(id), HERE, count, List.of()).stream()
                 .map(worker -> new TurnResult(
                         worker.name(),
                         Objects.requireNonNull(worker.entry().attempt()).token(),
@@ -279,19 +279,19 @@ class WorkerStoreTests {
                         0,
                         null))
                 .toList();
-        exchange(roster(id), HERE, 0, results);
-        assertThat(roster(id).summary().unsaved()).isZero();
+        poll(shard(id), HERE, 0, results);
+        assertThat(shard(id).summary().unsaved()).isZero();
     }
 
-    private void enlist(RosterId id, String prefix, int count) {
+    private void enlist(ShardId id, String prefix, int count) {
         List<NewWorker> workers = IntStream.range(0, count)
                 .mapToObj(place -> new NewWorker(prefix + place, new byte[] {'1'}, Deadline.chosen(0, 1)))
                 .toList();
-        roster(id).commands().enlist(UUID.randomUUID(), NewWorkers.of(workers), LONG_AGO);
+        shard(id).commands().enlist(UUID.randomUUID(), NewWorkers.of(workers), LONG_AGO);
     }
 
-    private void terminate(RosterId id, String search) {
-        roster(id).terminate(UUID.randomUUID(), Selections.containing(search), System.currentTimeMillis());
+    private void terminate(ShardId id, String search) {
+        shard(id).terminate(UUID.randomUUID(), Selections.containing(search), System.currentTimeMillis());
     }
 
     private int living() {
@@ -300,7 +300,7 @@ class WorkerStoreTests {
     }
 
     /**
-     * Takes a step a second after the last. It loads the missing rosters, checks for lost rows, and saves all changes.
+     * Takes a step a second after the last. It loads the missing shards, checks for lost rows, and saves all changes.
      */
     private void review() {
         nanos.addAndGet(Duration.ofSeconds(1).toNanos());
@@ -317,7 +317,7 @@ class WorkerStoreTests {
     }
 
     @Test
-    void startTakesAFewStatementsForAllRosters() {
+    void startTakesAFewStatementsForAllShards() {
         review();
         cluster.keySet().forEach(id -> enlist(id, "w", 2));
         review();
@@ -327,14 +327,15 @@ class WorkerStoreTests {
 
         next.step(false);
 
-        assertThat(cluster.values()).hasSize(7 * 53).allMatch(roster -> roster.isLoaded() && roster.size() == 2);
-        // The marks, the outbox, the messages, two pages, the fresh marks of each; then the search for expired workers
+        assertThat(cluster.values()).hasSize(7 * 53).allMatch(shard -> shard.isLoaded() && shard.size() == 2);
+        // The versions, the outbox, the messages, two pages, the fresh versions of each; then the search for expired
+        // workers
         // and keys
         assertThat(connections).hasValueLessThanOrEqualTo(9);
     }
 
     @Test
-    void changesOfAllRostersAreSavedTogether() {
+    void changesOfAllShardsAreSavedTogether() {
         review();
         cluster.keySet().forEach(id -> enlist(id, "w", 1));
 
@@ -344,7 +345,7 @@ class WorkerStoreTests {
 
         assertThat(commits).hasValue(1);
         assertThat(living()).isEqualTo(7 * 53);
-        assertThat(cluster.values()).noneMatch(roster -> roster.summary().needsSave());
+        assertThat(cluster.values()).noneMatch(shard -> shard.summary().needsSave());
     }
 
     @Test
@@ -365,7 +366,7 @@ class WorkerStoreTests {
     }
 
     @Test
-    void unlistedTurnIsSavedAfterItsWorkerAndItsRosterHaveMoved() {
+    void unlistedTurnIsSavedAfterItsWorkerAndItsShardHaveMoved() {
         review();
         enlist(FIRST, "w", 2);
         review();
@@ -374,7 +375,7 @@ class WorkerStoreTests {
         enlist(FIRST, "new", 1);
         loop.requestSave(FIRST.kind(), FIRST.key());
         loop.step(false);
-        cluster.put(FIRST, WorkerRoster.of(roster(FIRST).snapshot()));
+        cluster.put(FIRST, Shard.of(shard(FIRST).snapshot()));
         sql.update("UPDATE dispatch_workers SET state = '0'");
 
         saveRest();
@@ -387,8 +388,8 @@ class WorkerStoreTests {
     @Test
     void stopWaitsForAsLongAsTheLastSaveMakesProgress() {
         review();
-        List<RosterId> ids =
-                Stream.of("a", "b", "c").map(kind -> new RosterId(kind, 0)).toList();
+        List<ShardId> ids =
+                Stream.of("a", "b", "c").map(kind -> new ShardId(kind, 0)).toList();
         ids.forEach(id -> enlist(id, "w", 3_000));
         review();
         ids.forEach(id -> takeTurns(id, 3_000));
@@ -428,8 +429,8 @@ class WorkerStoreTests {
     @Test
     void callWaitsForOneBatchOfABacklogAtMost() {
         review();
-        RosterId called = new RosterId("g", 52);
-        Stream.of("a", "b", "c").forEach(kind -> enlist(new RosterId(kind, 0), "w", 3_000));
+        ShardId called = new ShardId("g", 52);
+        Stream.of("a", "b", "c").forEach(kind -> enlist(new ShardId(kind, 0), "w", 3_000));
         List<Integer> savedBefore = new ArrayList<>();
         onCommit = () -> {
             savedBefore.add(living());
@@ -467,7 +468,7 @@ class WorkerStoreTests {
         review();
         enlist(FIRST, "w", 1);
         IntStream.range(0, 3).forEach(check -> review());
-        roster(FIRST).erase(UUID.randomUUID(), FIRST.kind(), Selection.of("w0"), List.of(), LONG_AGO);
+        shard(FIRST).erase(UUID.randomUUID(), FIRST.kind(), Selection.of("w0"), List.of(), LONG_AGO);
         review();
         commits.set(0);
 
@@ -483,7 +484,7 @@ class WorkerStoreTests {
         enlist(FIRST, "w", 1);
         review();
 
-        roster(FIRST).erase(UUID.randomUUID(), FIRST.kind(), Selection.of("w0"), List.of(), LONG_AGO);
+        shard(FIRST).erase(UUID.randomUUID(), FIRST.kind(), Selection.of("w0"), List.of(), LONG_AGO);
         enlist(FIRST, "w", 1);
         review();
 
@@ -512,7 +513,7 @@ class WorkerStoreTests {
         cluster.keySet().forEach(id -> enlist(id, "w", 1));
         enlist(FIRST, "ended", 1);
         review();
-        roster(FIRST).terminate(UUID.randomUUID(), Selections.containing("ended"), LONG_AGO);
+        shard(FIRST).terminate(UUID.randomUUID(), Selections.containing("ended"), LONG_AGO);
         review();
         commits.set(0);
         IntStream.range(0, 3).forEach(check -> review());
@@ -535,7 +536,7 @@ class WorkerStoreTests {
                         .listEnded("a", Selection.ALL, 0, new Paging(0, 1))
                         .total())
                 .isEqualTo(10_000);
-        Set<RosterId> own = Set.of(new RosterId("a", 0), new RosterId("b", 0));
+        Set<ShardId> own = Set.of(new ShardId("a", 0), new ShardId("b", 0));
         long now = System.currentTimeMillis();
 
         EndedWorkerCleanup ends = new EndedWorkerCleanup(table::database);
@@ -570,13 +571,13 @@ class WorkerStoreTests {
     void endedWorkersFillTheHeapUntilTheyAreSaved() {
         review();
         enlist(FIRST, "w", 1_000);
-        long living = roster(FIRST).bytes().total();
+        long living = shard(FIRST).bytes().total();
 
         terminate(FIRST, "");
 
-        assertThat(roster(FIRST).bytes().total()).isGreaterThan(living);
+        assertThat(shard(FIRST).bytes().total()).isGreaterThan(living);
         review();
-        assertThat(roster(FIRST).bytes().total()).isLessThan(living / 2);
+        assertThat(shard(FIRST).bytes().total()).isLessThan(living / 2);
     }
 
     @Test
@@ -595,7 +596,7 @@ class WorkerStoreTests {
     void largeCheckpointsAreSavedOneAtATimeAfterTheSmallOnes() {
         review();
         Map.of("a", 9_000, "b", 9_000, "c", 1).forEach((kind, count) -> {
-            enlist(new RosterId(kind, 0), "w", count);
+            enlist(new ShardId(kind, 0), "w", count);
             loop.requestSave(kind, 0);
         });
 
@@ -628,7 +629,7 @@ class WorkerStoreTests {
     @Test
     void endsWaitForTheirBackupsWhichAreAskedTogether() {
         review();
-        List<RosterId> ids = List.of(FIRST, new RosterId("g", 52));
+        List<ShardId> ids = List.of(FIRST, new ShardId("g", 52));
         ids.forEach(id -> enlist(id, "w", 1));
         review();
         ids.forEach(id -> terminate(id, ""));
@@ -677,7 +678,7 @@ class WorkerStoreTests {
 
     @Test
     @Slow
-    void rosterThatHasOverflowedIsSavedWhole() {
+    void shardThatHasOverflowedIsSavedWhole() {
         review();
         enlist(FIRST, "old", 3);
         review();
@@ -685,18 +686,18 @@ class WorkerStoreTests {
         enlist(FIRST, "new", 100);
         enlist(FIRST, "brief", 66_000);
         terminate(FIRST, "brief");
-        assertThat(roster(FIRST).summary().unsaved())
-                .as("the roster has forgotten ends")
+        assertThat(shard(FIRST).summary().unsaved())
+                .as("the shard has forgotten ends")
                 .isLessThan(66_000);
 
         review();
 
         assertThat(living()).isEqualTo(100);
-        assertThat(roster(FIRST).summary().needsSave()).isFalse();
+        assertThat(shard(FIRST).summary().needsSave()).isFalse();
     }
 
     @Test
-    void storeThatHangsBeforeAnyRosterIsLoadedIsNotSafe() {
+    void storeThatHangsBeforeAnyShardIsLoadedIsNotSafe() {
         isConnected = new CompletableFuture<>();
         start();
         CompletableFuture<Void> loaded = inBackground(store::awaitLoaded);

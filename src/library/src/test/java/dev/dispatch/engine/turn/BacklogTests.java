@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.Selections;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.turn.limits.CallBudget;
 import dev.dispatch.worker.Schedule;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Calls of a kind with one thread, and with a backlog of turns that take a second each, in two rosters. */
+/** Calls of a kind with one thread, and with a backlog of turns that take a second each, in two shards. */
 class BacklogTests {
     private static final String ELSEWHERE = "turn of Elsewhere";
     private static final String NEIGHBOUR = "turn of Neighbour";
@@ -28,7 +28,7 @@ class BacklogTests {
     private final LoopFixture loop = new LoopFixture();
     private final Queue<Runnable> threads = new ArrayDeque<>();
     private final List<String> attempts = new ArrayList<>();
-    private final WorkerRoster other = new WorkerRoster();
+    private final Shard other = new Shard();
     private final TurnLoop<String> turns;
 
     BacklogTests() {
@@ -104,8 +104,8 @@ class BacklogTests {
         run(5);
         assertThat(turns.delay().orElseThrow().reason()).contains("dispatch.workers.notes.limit");
 
-        for (WorkerRoster roster : List.of(loop.roster, other)) {
-            roster.terminate(UUID.randomUUID(), Selection.ALL, loop.now);
+        for (Shard shard : List.of(loop.shard, other)) {
+            shard.terminate(UUID.randomUUID(), Selection.ALL, loop.now);
         }
         threads.remove().run();
         loop.pass(3_000);
@@ -124,7 +124,7 @@ class BacklogTests {
     }
 
     private void control(CommandHandler.Control action) {
-        loop.roster.commands().control(UUID.randomUUID(), Selections.containing("Bob"), action, loop.now);
+        loop.shard.commands().control(UUID.randomUUID(), Selections.containing("Bob"), action, loop.now);
     }
 
     @ParameterizedTest
@@ -136,7 +136,7 @@ class BacklogTests {
     }
 
     @Test
-    void floodOfCallsDoesNotStarveTheTurnsOfItsOwnRoster() {
+    void floodOfCallsDoesNotStarveTheTurnsOfItsOwnShard() {
         flood(100);
 
         assertThat(Collections.frequency(run(60), NEIGHBOUR)).isEqualTo(3);

@@ -9,8 +9,8 @@ import static org.mockito.ArgumentMatchers.anyMap;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import dev.dispatch.engine.cluster.RosterClient;
-import dev.dispatch.engine.cluster.protocol.RosterCommand;
+import dev.dispatch.engine.cluster.ShardClient;
+import dev.dispatch.engine.cluster.protocol.ShardCommand;
 import dev.dispatch.engine.model.schedule.WallClock;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
@@ -47,19 +47,19 @@ class CorrectedDeadlineTests {
 
     private final LoopFixture loop = new LoopFixture();
     private final WallClock clock = new WallClock(() -> Instant.ofEpochMilli(loop.now));
-    private final RosterClient rosters = mock();
-    private final ScheduleReview<String> review = new ScheduleReview<>(loop.kind(), rosters, clock);
+    private final ShardClient shards = mock();
+    private final ScheduleReview<String> review = new ScheduleReview<>(loop.kind(), shards, clock);
     private final List<Instant> turns = new ArrayList<>();
 
     @BeforeEach
     void connectReview() {
         loop.now = START.toEpochMilli();
         loop.onTurn = turn -> turns.add(turn.dueAt());
-        when(rosters.pages(LoopFixture.ROSTER)).then(call -> Stream.of(loop.roster.living()));
-        when(rosters.change(anyMap()))
-                .then(call -> Objects.requireNonNull(call.<Map<Integer, RosterCommand<Integer>>>getArgument(0)
-                                .get(LoopFixture.ROSTER))
-                        .run(loop.roster));
+        when(shards.pages(LoopFixture.SHARD)).then(call -> Stream.of(loop.shard.living()));
+        when(shards.change(anyMap()))
+                .then(call -> Objects.requireNonNull(call.<Map<Integer, ShardCommand<Integer>>>getArgument(0)
+                                .get(LoopFixture.SHARD))
+                        .run(loop.shard));
     }
 
     private void use(String schedule) {
@@ -77,13 +77,13 @@ class CorrectedDeadlineTests {
     /** Another instance is the youngest, so only a step of the clock makes this one review. */
     private void run(Duration time) {
         for (long seconds = 0; seconds < time.toSeconds(); seconds += 2) {
-            review.run(Set.of(LoopFixture.ROSTER), SELF, List.of(SELF, new UUID(0, 2)));
+            review.run(Set.of(LoopFixture.SHARD), SELF, List.of(SELF, new UUID(0, 2)));
             loop.pass(2_000);
         }
     }
 
     private void reviewAsAfterARestart() {
-        new ScheduleReview<>(loop.kind(), rosters, clock).run(Set.of(LoopFixture.ROSTER), SELF, List.of(SELF));
+        new ScheduleReview<>(loop.kind(), shards, clock).run(Set.of(LoopFixture.SHARD), SELF, List.of(SELF));
     }
 
     private void step(Duration by) {
@@ -267,7 +267,7 @@ class CorrectedDeadlineTests {
         use(schedule);
         WorkerKind<String> kind = loop.kind();
         NewWorker worker = new NewWorker("Ada", kind.write(""), kind.timing("").planned(deadline.toEpochMilli()));
-        loop.roster.commands().enlist(UUID.randomUUID(), NewWorkers.of(List.of(worker)), loop.now);
+        loop.shard.commands().enlist(UUID.randomUUID(), NewWorkers.of(List.of(worker)), loop.now);
     }
 
     /** The former rules of the zone have given the stored time. The instance starts at another time each. */

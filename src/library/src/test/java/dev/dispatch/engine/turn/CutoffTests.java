@@ -7,12 +7,12 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.protocol.Committer;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.value.Mark;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.worker.Schedule;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ class CutoffTests {
     private CompletableFuture<Long> oldestRow = completedFuture(deadline);
 
     private void passDeadline() {
-        loop.roster = WorkerRoster.stored(Mark.NONE, 1);
+        loop.shard = Shard.stored(ShardVersion.NONE, 1);
         loop.committer = committer;
         loop.outbox = (kind, name) -> name.equals("Ada") ? oldestRow : NO_ROW;
         loop.schedule = state -> Schedule.at(Instant.ofEpochMilli(deadline));
@@ -49,9 +49,9 @@ class CutoffTests {
     }
 
     private void save() {
-        RosterCheckpoint checkpoint = loop.roster.checkpoint();
+        ShardCheckpoint checkpoint = loop.shard.checkpoint();
         if (checkpoint != null) {
-            loop.roster.compare(checkpoint.from(), checkpoint.to(), loop.permit.since());
+            loop.shard.compare(checkpoint.from(), checkpoint.to(), loop.permit.since());
         }
     }
 
@@ -67,12 +67,12 @@ class CutoffTests {
     }
 
     private void relay(Message message) {
-        loop.roster
+        loop.shard
                 .outbox()
                 .apply(
                         new OutboxReceipt("Ada", message.id().hashCode(), message.sentAt()),
-                        loop.roster.saveLog().storedMark(),
-                        () -> loop.roster.mail().forward(message, null, KeyCheck.NONE, 1_000, loop.now),
+                        loop.shard.saveLog().storedVersion(),
+                        () -> loop.shard.mail().forward(message, null, KeyCheck.NONE, 1_000, loop.now),
                         false,
                         false,
                         loop.now);

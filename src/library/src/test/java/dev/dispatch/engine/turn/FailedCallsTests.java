@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.model.history.FailureGroup;
-import dev.dispatch.engine.model.value.RosterCount;
+import dev.dispatch.engine.model.value.ShardCount;
 import dev.dispatch.engine.turn.observation.KindMetrics;
 import dev.dispatch.worker.MessageRejectedException;
 import java.time.Duration;
@@ -18,7 +18,7 @@ class FailedCallsTests {
 
     FailedCallsTests() {
         loop.settings.put("max-attempts", "1");
-        loop.metrics = new KindMetrics(Meters.NONE, loop.kind().name(), false, true, () -> RosterCount.NONE);
+        loop.metrics = new KindMetrics(Meters.NONE, loop.kind().name(), false, true, () -> ShardCount.NONE);
         turns = loop.start();
     }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.mockito.Mockito.mock;
 
 import dev.dispatch.engine.beans.TurnRollbackInterceptor;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
@@ -27,11 +27,11 @@ class FollowUpTests {
     private final LoopFixture loop = new LoopFixture();
 
     private static OutboxRow run(String name) {
-        return new OutboxRow(0, new RosterId("mails", 0), OutboxRow.Operation.RUN, 0, name, null, null);
+        return new OutboxRow(0, new ShardId("mails", 0), OutboxRow.Operation.RUN, 0, name, null, null);
     }
 
     private List<String> targets() {
-        return loop.roster
+        return loop.shard
                 .mail()
                 .followUps()
                 .all()
@@ -113,7 +113,7 @@ class FollowUpTests {
     @ValueSource(ints = {16, TurnRequests.MAX_FOLLOW_UPS})
     void followUpsAreBoundedInBytesAndInNumber(int fitting) {
         NewWorker worker = new NewWorker("Bob", new byte[fitting == 16 ? 1 << 20 : 1], Deadline.planned(0, 1));
-        OutboxRow row = new OutboxRow(0, new RosterId("mails", 0), OutboxRow.Operation.ENLIST, 0, "Bob", worker, null);
+        OutboxRow row = new OutboxRow(0, new ShardId("mails", 0), OutboxRow.Operation.ENLIST, 0, "Bob", worker, null);
         TurnRequests requests = new TurnRequests();
         for (int i = 0; i < fitting; i++) {
             requests.addFollowUp(row);

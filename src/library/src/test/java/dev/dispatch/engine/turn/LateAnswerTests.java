@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.Selections;
-import dev.dispatch.engine.model.value.Exchange;
+import dev.dispatch.engine.model.value.Poll;
 import dev.dispatch.worker.Schedule;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** An exchange has handed out a turn, and was retried twice because no answer came. */
+/** A poll has handed out a turn, and was retried twice because no answer came. */
 class LateAnswerTests {
     private final LoopFixture loop = new LoopFixture();
     private final List<Runnable> answers = new ArrayList<>();
@@ -25,7 +25,7 @@ class LateAnswerTests {
         loop.onTurn = turn -> attempts++;
         loop.start();
         loop.network = answer -> {
-            CompletableFuture<Exchange.Answer> delayed = new CompletableFuture<>();
+            CompletableFuture<Poll.Answer> delayed = new CompletableFuture<>();
             answers.add(() -> delayed.complete(answer));
             return delayed;
         };
@@ -63,7 +63,7 @@ class LateAnswerTests {
 
     @Test
     void turnOfALateAnswerDoesNotBeginAfterAPause() {
-        loop.roster
+        loop.shard
                 .commands()
                 .control(UUID.randomUUID(), Selections.containing("Ada"), CommandHandler.Control.PAUSE, loop.now);
         loop.settle();

@@ -9,11 +9,11 @@ import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.Committer;
-import dev.dispatch.engine.cluster.protocol.RosterQuery.SweepReport;
+import dev.dispatch.engine.cluster.protocol.ShardQuery.SweepReport;
 import dev.dispatch.engine.instances.Gate;
 import dev.dispatch.engine.instances.Instance;
 import dev.dispatch.engine.instances.Permit;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
@@ -22,9 +22,9 @@ import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.mailbox.StoredOutbox;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.NewWorkers;
-import dev.dispatch.engine.model.value.RosterEvents;
+import dev.dispatch.engine.model.value.Poll;
+import dev.dispatch.engine.model.value.ShardEvents;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.engine.state.MessageCodec;
@@ -59,11 +59,11 @@ import org.springframework.boot.context.properties.source.MapConfigurationProper
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A turn loop with real rosters and a manual clock. Its receiver appends each note to the state. Set the fields before
+ * A turn loop with real shards and a manual clock. Its receiver appends each note to the state. Set the fields before
  * {@link #start}.
  */
 final class LoopFixture {
-    static final int ROSTER = 7;
+    static final int SHARD = 7;
 
     private static final UUID PROCESS = new UUID(0, 1);
     private static final StateCodec<String> STATES =
@@ -76,26 +76,26 @@ final class LoopFixture {
         void run(Turn turn) throws Exception;
     }
 
-    WorkerRoster roster = new WorkerRoster();
+    Shard shard = new Shard();
 
-    /** Further rosters of the loop, by their keys. */
-    final Map<Integer, WorkerRoster> others = new HashMap<>();
+    /** Further shards of the loop, by their keys. */
+    final Map<Integer, Shard> others = new HashMap<>();
 
     /** How much of {@link #now} comes from steps of the wall clock. */
     long clockStep;
 
     final ReplicatingClient client = mock(ReplicatingClient.class, RETURNS_DEEP_STUBS);
     final Map<String, String> settings = new HashMap<>();
-    final List<RosterEvents> events = new ArrayList<>();
+    final List<ShardEvents> events = new ArrayList<>();
     long now = VirtualTime.START;
-    int exchanges;
-    boolean losesExchanges;
+    int polls;
+    boolean losesPolls;
     Action onTurn = turn -> {};
     Action onMessage = turn -> {};
-    Runnable afterExchange = () -> {};
+    Runnable afterPoll = () -> {};
     Function<String, Schedule> schedule = state -> Schedule.never();
     UnaryOperator<WorkerKind<String>> variant = UnaryOperator.identity();
-    Function<Exchange.Answer, CompletionStage<Exchange.Answer>> network = CompletableFuture::completedStage;
+    Function<Poll.Answer, CompletionStage<Poll.Answer>> network = CompletableFuture::completedStage;
     Executor threads = Runnable::run;
     List<PoolGate> pools = List.of();
     Permit permit = Permit.ALWAYS;
@@ -150,20 +150,20 @@ final class LoopFixture {
         when(client.instances().self().id()).thenReturn(PROCESS);
         when(client.instances().self().name()).thenReturn("web-1");
         when(client.instances().processes()).thenReturn(Set.of(PROCESS));
-        Map<Integer, WorkerRoster> rosters = new HashMap<>(others);
-        rosters.put(ROSTER, roster);
+        Map<Integer, Shard> shards = new HashMap<>(others);
+        shards.put(SHARD, shard);
         Map<Integer, SweepReport> reports = new HashMap<>();
-        rosters.keySet().forEach(key -> reports.put(key, new SweepReport(0, Deadline.NEVER, true)));
-        when(client.rosters().own()).thenReturn(rosters.keySet());
-        when(client.rosters().sweep(any())).thenReturn(CompletableFuture.completedStage(reports));
-        when(client.rosters().exchange(anyInt(), any(), any())).then(call -> {
-            exchanges++;
-            if (losesExchanges) {
+        shards.keySet().forEach(key -> reports.put(key, new SweepReport(0, Deadline.NEVER, true)));
+        when(client.shards().own()).thenReturn(shards.keySet());
+        when(client.shards().sweep(any())).thenReturn(CompletableFuture.completedStage(reports));
+        when(client.shards().poll(anyInt(), any(), any())).then(call -> {
+            polls++;
+            if (losesPolls) {
                 return new CompletableFuture<>();
             }
-            WorkerRoster target = Objects.requireNonNull(rosters.get(call.<Integer>getArgument(0)));
-            Exchange.Answer answer = target.exchange(call.getArgument(1), call.getArgument(2));
-            afterExchange.run();
+            Shard target = Objects.requireNonNull(shards.get(call.<Integer>getArgument(0)));
+            Poll.Answer answer = target.poll(call.getArgument(1), call.getArgument(2));
+            afterPoll.run();
             return network.apply(answer);
         });
         TurnLoop<String> started = new TurnLoop<>(
@@ -220,10 +220,10 @@ final class LoopFixture {
     }
 
     void enlist(String name) {
-        enlist(roster, name);
+        enlist(shard, name);
     }
 
-    void enlist(WorkerRoster target, String name) {
+    void enlist(Shard target, String name) {
         target.commands()
                 .enlist(
                         UUID.randomUUID(),
@@ -248,11 +248,11 @@ final class LoopFixture {
     }
 
     void send(Message message) {
-        roster.mail().send(message, kind().initialWorker(message.name(), now), KeyCheck.NONE, 1_000, now);
+        shard.mail().send(message, kind().initialWorker(message.name(), now), KeyCheck.NONE, 1_000, now);
     }
 
     WorkerSnapshot ada() {
-        return roster.living().stream()
+        return shard.living().stream()
                 .filter(worker -> worker.name().equals("Ada"))
                 .findAny()
                 .orElseThrow();
@@ -263,7 +263,7 @@ final class LoopFixture {
     }
 
     Envelope firstMessage() {
-        return roster.mailOperations().mailbox("Ada").iterator().next();
+        return shard.mailOperations().mailbox("Ada").iterator().next();
     }
 
     List<Envelope> deadLetters() {

@@ -8,7 +8,7 @@ import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import dev.dispatch.engine.cluster.RosterClient;
+import dev.dispatch.engine.cluster.ShardClient;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand.RescheduleWorkers;
 import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.model.mailbox.Envelope;
@@ -163,14 +163,14 @@ class MessageTaskTests {
 
         assertThat(loop.firstMessage().attempts()).isZero();
         assertThat(loop.firstMessage().failure()).contains(isReceiver ? "type Refund" : "Receiver");
-        assertThat(loop.exchanges).isBetween(10, 40);
+        assertThat(loop.polls).isBetween(10, 40);
     }
 
     @Test
     void messageWaitsWhileThisVersionCannotReadTheState(CapturedOutput output) {
         loop.settings.put("max-attempts", "1");
         NewWorker ada = new NewWorker("Ada", "{}".getBytes(UTF_8), Deadline.planned(Deadline.NEVER, 1));
-        loop.roster.commands().enlist(UUID.randomUUID(), NewWorkers.of(List.of(ada)), loop.now);
+        loop.shard.commands().enlist(UUID.randomUUID(), NewWorkers.of(List.of(ada)), loop.now);
         loop.send("a");
         loop.start();
         loop.pass(5_000);
@@ -307,16 +307,16 @@ class MessageTaskTests {
 
     @Test
     void reviewReturnsToAWorkerThatWasHandlingAMessage() {
-        RosterClient rosters = mock();
-        when(rosters.pages(0)).then(call -> Stream.of(List.of(loop.ada())));
-        when(rosters.change(any()))
+        ShardClient shards = mock();
+        when(shards.pages(0)).then(call -> Stream.of(List.of(loop.ada())));
+        when(shards.change(any()))
                 .then(call -> call.<Map<Integer, RescheduleWorkers>>getArgument(0)
                         .values()
                         .iterator()
                         .next()
-                        .run(loop.roster));
+                        .run(loop.shard));
         ScheduleReview<String> review =
-                new ScheduleReview<>(loop.kind(), rosters, new WallClock(() -> Instant.ofEpochMilli(loop.now)));
+                new ScheduleReview<>(loop.kind(), shards, new WallClock(() -> Instant.ofEpochMilli(loop.now)));
         UUID self = UUID.randomUUID();
         loop.onMessage = turn -> {
             review.run(Set.of(0), self, List.of(self));
@@ -324,7 +324,7 @@ class MessageTaskTests {
         };
         loop.send("a");
         NewWorker ada = Objects.requireNonNull(loop.kind().initialWorker("Ada", loop.now));
-        loop.roster.commands().enlist(UUID.randomUUID(), NewWorkers.of(List.of(ada)), loop.now); // so the worker stays
+        loop.shard.commands().enlist(UUID.randomUUID(), NewWorkers.of(List.of(ada)), loop.now); // so the worker stays
         loop.schedule = state -> Schedule.at(Instant.ofEpochMilli(loop.now + 5_000));
         loop.start();
 

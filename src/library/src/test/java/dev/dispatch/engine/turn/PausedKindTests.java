@@ -3,7 +3,7 @@ package dev.dispatch.engine.turn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.cluster.KindPause;
-import dev.dispatch.engine.model.value.Exchange;
+import dev.dispatch.engine.model.value.Poll;
 import dev.dispatch.worker.Schedule;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,12 +33,12 @@ class PausedKindTests {
         fixture.enlist("Ada");
         fixture.send("hello");
         fixture.pass(5_000);
-        int exchanges = fixture.exchanges;
+        int polls = fixture.polls;
 
         fixture.pass(60_000);
 
         assertThat(begun).isEmpty();
-        assertThat(fixture.exchanges).isEqualTo(exchanges);
+        assertThat(fixture.polls).isEqualTo(polls);
         assertThat(loop.delay()).isEmpty();
 
         loop.setPause(null);
@@ -71,7 +71,7 @@ class PausedKindTests {
     @Test
     void turnsThatArriveAfterThePauseAreGivenBack() {
         CompletableFuture<Boolean> arrival = new CompletableFuture<>();
-        fixture.network = (Exchange.Answer answer) ->
+        fixture.network = (Poll.Answer answer) ->
                 answer.due().isEmpty() ? CompletableFuture.completedStage(answer) : arrival.thenApply(any -> answer);
         TurnLoop<String> loop = fixture.start();
         fixture.enlist("Ada");

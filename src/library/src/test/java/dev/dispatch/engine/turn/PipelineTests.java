@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.Selections;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.Sender;
-import dev.dispatch.engine.model.value.Exchange;
+import dev.dispatch.engine.model.value.Poll;
 import dev.dispatch.engine.model.value.StateChange;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
@@ -86,16 +86,16 @@ class PipelineTests {
     }
 
     private void discard(String letter) {
-        Envelope waiting = loop.roster.mailOperations().mailbox("Ada").stream()
+        Envelope waiting = loop.shard.mailOperations().mailbox("Ada").stream()
                 .filter(each -> letter.equals(each.message().key()))
                 .findAny()
                 .orElseThrow();
-        assertThat(loop.roster.mailOperations().discard("Ada", waiting.id(), loop.now))
+        assertThat(loop.shard.mailOperations().discard("Ada", waiting.id(), loop.now))
                 .isTrue();
     }
 
     private void control(CommandHandler.Control action) {
-        loop.roster.commands().control(UUID.randomUUID(), Selection.of("Ada"), action, loop.now);
+        loop.shard.commands().control(UUID.randomUUID(), Selection.of("Ada"), action, loop.now);
     }
 
     @Test
@@ -104,7 +104,7 @@ class PipelineTests {
 
         assertThat(startAndDrain()).isEqualTo("abcd");
         assertThat(loop.state()).isEqualTo("abcd");
-        assertThat(loop.roster.mailOperations().mailbox("Ada")).isEmpty();
+        assertThat(loop.shard.mailOperations().mailbox("Ada")).isEmpty();
     }
 
     @ParameterizedTest
@@ -230,7 +230,7 @@ class PipelineTests {
     void scheduledTurnKeepsItsPlaceAmongTheMessages() {
         Instant dueAt = Instant.ofEpochMilli(loop.now + 5);
         loop.schedule = state -> Schedule.at(dueAt);
-        loop.roster = new WorkerRoster();
+        loop.shard = new Shard();
         loop.enlist("Ada");
         send("ab");
         loop.now += 10;
@@ -272,7 +272,7 @@ class PipelineTests {
         loop.start();
         WorkerEntry entry = loop.ada().entry();
 
-        assertThat(loop.roster
+        assertThat(loop.shard
                         .commands()
                         .update(
                                 UUID.randomUUID(),
@@ -293,7 +293,7 @@ class PipelineTests {
     @Test
     void holdOfTheOutboxEndsAPipeline() {
         send("abc");
-        during('b', turn -> loop.roster.outbox().holdAfterLoad("Ada"));
+        during('b', turn -> loop.shard.outbox().holdAfterLoad("Ada"));
 
         assertThat(startAndDrain()).isEqualTo("ab");
         assertThat(loop.state()).isEqualTo("ab");
@@ -319,7 +319,7 @@ class PipelineTests {
     @Test
     void noMessageBeginsAfterTheWorkerIsTerminated() {
         send("abc");
-        during('b', turn -> loop.roster.terminate(UUID.randomUUID(), Selections.containing("Ada"), loop.now));
+        during('b', turn -> loop.shard.terminate(UUID.randomUUID(), Selections.containing("Ada"), loop.now));
 
         assertThat(startAndDrain()).isEqualTo("ab");
         assertThat(loop.deadLetters()).hasSize(3);
@@ -346,8 +346,8 @@ class PipelineTests {
         send("abc");
         UUID lost = UUID.randomUUID();
         Sender there = new Sender(lost, Instant.ofEpochMilli(loop.now));
-        Exchange.Request request = Exchange.Request.of(Set.of(lost), 1);
-        loop.roster.exchange(new Exchange(
+        Poll.Request request = Poll.Request.of(Set.of(lost), 1);
+        loop.shard.poll(new Poll(
                 there, lost, "", request, 1, TurnResults.of(List.of()), new long[0], 0, wasStopping, loop.now));
         startAndDrain();
 
@@ -402,12 +402,12 @@ class PipelineTests {
     }
 
     @Test
-    void resultsKeepTheirOrderIfTheirExchangeIsLost() {
+    void resultsKeepTheirOrderIfTheirPollIsLost() {
         send("abc");
         during('b', turn -> {
-            loop.losesExchanges = true;
+            loop.losesPolls = true;
             loop.pass(1);
-            loop.losesExchanges = false;
+            loop.losesPolls = false;
         });
 
         assertThat(startAndDrain()).isEqualTo("abc");
@@ -430,7 +430,7 @@ class PipelineTests {
         }
         loop.pass(100);
 
-        assertThat(loop.roster.living().stream().filter(each -> each.entry().isReceiving()))
+        assertThat(loop.shard.living().stream().filter(each -> each.entry().isReceiving()))
                 .hasSizeBetween(2, 7);
     }
 }

@@ -5,9 +5,9 @@ import static org.mockito.Mockito.mock;
 
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.Selections;
-import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.value.Mark;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.Shard;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.worker.Schedule;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,7 +30,7 @@ class PromptTurnsTests {
     @BeforeEach
     void startBusyKind() {
         SplittableRandom random = new SplittableRandom(1);
-        loop.roster = WorkerRoster.stored(Mark.NONE, 1);
+        loop.shard = Shard.stored(ShardVersion.NONE, 1);
         loop.committer = mock();
         loop.settings.put("await-store", "false"); // this store saves only when a test says so
         loop.schedule = state -> Schedule.once();
@@ -45,19 +45,19 @@ class PromptTurnsTests {
         save();
         loop.start();
         loop.pass(4_000);
-        loop.exchanges = 0;
+        loop.polls = 0;
     }
 
     private void save() {
-        RosterCheckpoint checkpoint = loop.roster.checkpoint();
+        ShardCheckpoint checkpoint = loop.shard.checkpoint();
         if (checkpoint != null) {
-            loop.roster.compare(checkpoint.from(), checkpoint.to(), 0);
+            loop.shard.compare(checkpoint.from(), checkpoint.to(), 0);
         }
         loop.settle();
     }
 
     @Test
-    void jobBeginsAtOnceAndItsResultSharesALaterExchange() {
+    void jobBeginsAtOnceAndItsResultSharesALaterPoll() {
         for (int job = 1; job <= JOBS; job++) {
             loop.pass(1_000 / JOBS);
             loop.enlist("Job " + job);
@@ -65,14 +65,14 @@ class PromptTurnsTests {
             assertThat(jobs).hasSize(job);
         }
 
-        assertThat(loop.exchanges).isLessThanOrEqualTo(JOBS + ROUNDS_PER_SECOND);
+        assertThat(loop.polls).isLessThanOrEqualTo(JOBS + ROUNDS_PER_SECOND);
     }
 
     @Test
     void jobOfAWaitingCallerBeginsWithItsSave() {
         for (int job = 1; job <= JOBS; job++) {
             String name = "Job " + job;
-            loop.roster.commands().runAwaited(() -> {
+            loop.shard.commands().runAwaited(() -> {
                 loop.enlist(name);
                 return 1;
             });
@@ -82,7 +82,7 @@ class PromptTurnsTests {
             assertThat(jobs).contains(name);
         }
 
-        assertThat(loop.exchanges).isLessThanOrEqualTo(JOBS + ROUNDS_PER_SECOND);
+        assertThat(loop.polls).isLessThanOrEqualTo(JOBS + ROUNDS_PER_SECOND);
     }
 
     @Test
@@ -99,7 +99,7 @@ class PromptTurnsTests {
     }
 
     @Test
-    void floodOfPastDeadlinesSharesExchanges() {
+    void floodOfPastDeadlinesSharesPolls() {
         loop.schedule = state -> Schedule.at(Instant.EPOCH);
         for (int job = 1; job <= 600; job++) {
             loop.enlist("Job " + job);
@@ -108,7 +108,7 @@ class PromptTurnsTests {
         loop.pass(200);
 
         assertThat(jobs).hasSize(600);
-        assertThat(loop.exchanges).isLessThan(500);
+        assertThat(loop.polls).isLessThan(500);
     }
 
     @Test
@@ -116,7 +116,7 @@ class PromptTurnsTests {
         loop.enlist("Ada");
         for (int turns = 2; turns <= 5; turns++) {
             loop.pass(310);
-            loop.roster
+            loop.shard
                     .commands()
                     .control(UUID.randomUUID(), Selections.containing("Ada"), CommandHandler.Control.RUN, loop.now);
             loop.settle();
@@ -125,14 +125,14 @@ class PromptTurnsTests {
     }
 
     @Test
-    void savesForWhichNobodyWaitsAddNoExchange() {
+    void savesForWhichNobodyWaitsAddNoPoll() {
         for (int save = 0; save < 100; save++) {
             loop.pass(10);
-            Mark stored = loop.roster.saveLog().storedMark();
-            loop.roster.compare(stored, stored, 0);
+            ShardVersion stored = loop.shard.saveLog().storedVersion();
+            loop.shard.compare(stored, stored, 0);
             save();
         }
 
-        assertThat(loop.exchanges).isEqualTo(ROUNDS_PER_SECOND);
+        assertThat(loop.polls).isEqualTo(ROUNDS_PER_SECOND);
     }
 }

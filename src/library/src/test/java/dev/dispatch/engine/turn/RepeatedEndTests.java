@@ -2,13 +2,13 @@ package dev.dispatch.engine.turn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.LoadCause;
-import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.store.outbox.ApplyOutbox;
 import dev.dispatch.engine.store.outbox.PendingRow;
 import dev.dispatch.worker.Schedule;
@@ -29,19 +29,21 @@ class RepeatedEndTests {
     private void load(LoadCause cause, long dueAfterMillis) {
         loop.schedule = state -> Schedule.at(Instant.ofEpochMilli(start + dueAfterMillis));
         loop.onTurn = Turn::finish;
-        loop.roster = WorkerRoster.stored(Mark.NONE, 1);
+        loop.shard = Shard.stored(ShardVersion.NONE, 1);
         loop.enlist("Ada");
         loop.now += 5_000;
-        loop.roster.outbox().holdAfterLoad("Ada");
-        loop.roster.finishLoad(cause, loop.now);
-        loop.roster.compare(
-                Mark.NONE, Objects.requireNonNull(loop.roster.checkpoint()).to(), 0);
+        loop.shard.outbox().holdAfterLoad("Ada");
+        loop.shard.finishLoad(cause, loop.now);
+        loop.shard.compare(
+                ShardVersion.NONE,
+                Objects.requireNonNull(loop.shard.checkpoint()).to(),
+                0);
     }
 
     private ApplyOutbox.Result enlistAgain(long writtenAfterMillis) {
         WorkerKind<String> kind = loop.kind();
         PendingRow row = new PendingRow(
-                new RosterId("notes", LoopFixture.ROSTER),
+                new ShardId("notes", LoopFixture.SHARD),
                 new OutboxReceipt("Ada", 1, start + writtenAfterMillis),
                 "ENLIST",
                 new NewWorker("Ada", kind.write("second"), kind.timing("").planned(Long.MAX_VALUE)),
@@ -52,8 +54,8 @@ class RepeatedEndTests {
                 false);
         var change = new ApplyOutbox.Change(row, null, ApplyOutbox.Verdict.READY, null, KeyCheck.NONE);
         ApplyOutbox.Results results = new ApplyOutbox(
-                        loop.roster.saveLog().storedMark(), List.of(change), 10, loop.now, loop.now)
-                .run(loop.roster);
+                        loop.shard.saveLog().storedVersion(), List.of(change), 10, loop.now, loop.now)
+                .run(loop.shard);
         return results.get(0);
     }
 

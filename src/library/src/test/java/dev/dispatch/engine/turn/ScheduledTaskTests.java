@@ -67,7 +67,7 @@ class ScheduledTaskTests {
 
         assertThat(attempts).isEmpty();
         assertThat(loop.ada().entry().failedAttempts()).isZero();
-        assertThat(loop.exchanges).isLessThan(12);
+        assertThat(loop.polls).isLessThan(12);
     }
 
     @Test

@@ -2,14 +2,14 @@ package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.ClusterMonitor;
 import dev.dispatch.engine.cluster.ReplicatingClient;
-import dev.dispatch.engine.cluster.RosterClient;
+import dev.dispatch.engine.cluster.ShardClient;
 import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.schedule.WallClock;
-import dev.dispatch.engine.model.value.RosterCount;
+import dev.dispatch.engine.model.value.ShardCount;
 import dev.dispatch.engine.turn.deploy.ScheduleReview;
 import dev.dispatch.engine.turn.observation.KindMetrics;
-import dev.dispatch.engine.turn.observation.RosterEventListener;
+import dev.dispatch.engine.turn.observation.ShardEventListener;
 import dev.dispatch.worker.Turn;
 import java.time.InstantSource;
 import java.util.List;
@@ -31,9 +31,9 @@ public final class TurnInternals {
             InstantSource clock,
             Executor threads,
             ErrorHandler errors,
-            RosterEventListener listener) {
+            ShardEventListener listener) {
         KindMetrics metrics =
-                new KindMetrics(Meters.NONE, kind.name(), kind.isRecurring(), kind.receives(), () -> RosterCount.NONE);
+                new KindMetrics(Meters.NONE, kind.name(), kind.isRecurring(), kind.receives(), () -> ShardCount.NONE);
         return new TurnLoop<>(
                 kind, client, store, clock, threads, List.of(), () -> Long.MAX_VALUE, null, metrics, errors, listener);
     }
@@ -62,9 +62,9 @@ public final class TurnInternals {
         return message == null ? null : message.id();
     }
 
-    /** Reviews the schedules in one roster, as a process does that is alone after a deploy. */
+    /** Reviews the schedules in one shard, as a process does that is alone after a deploy. */
     public static void reviewSchedules(
-            WorkerKind<?> kind, RosterClient rosters, InstantSource clock, int key, UUID process) {
-        new ScheduleReview<>(kind, rosters, new WallClock(clock)).run(Set.of(key), process, List.of(process));
+            WorkerKind<?> kind, ShardClient shards, InstantSource clock, int key, UUID process) {
+        new ScheduleReview<>(kind, shards, new WallClock(clock)).run(Set.of(key), process, List.of(process));
     }
 }

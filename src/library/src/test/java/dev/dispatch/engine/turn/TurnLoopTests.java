@@ -22,27 +22,27 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.ReplicatingClient;
-import dev.dispatch.engine.cluster.Rosters;
-import dev.dispatch.engine.cluster.protocol.RosterQuery.SweepReport;
+import dev.dispatch.engine.cluster.Shards;
+import dev.dispatch.engine.cluster.protocol.ShardQuery.SweepReport;
 import dev.dispatch.engine.instances.Gate;
 import dev.dispatch.engine.instances.Instance;
 import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.Selections;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.roster.Sender;
 import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.Exchange;
-import dev.dispatch.engine.model.value.Exchange.Request.Option;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
+import dev.dispatch.engine.model.value.Poll;
+import dev.dispatch.engine.model.value.Poll.Request.Option;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.engine.state.StateCodec;
-import dev.dispatch.engine.turn.limits.ExchangeRounds;
+import dev.dispatch.engine.turn.limits.PollRounds;
 import dev.dispatch.engine.turn.limits.RateLimit;
 import dev.dispatch.engine.turn.observation.KindMetrics;
 import dev.dispatch.engine.turn.pool.ApplicationPool;
@@ -100,7 +100,7 @@ class TurnLoopTests {
     private List<PoolGate> gates = List.of();
     private @Nullable RateLimit<RunningTurn<?>> rate;
 
-    /** A loop with one roster. Its turns run in the test's thread, which an error does not end. */
+    /** A loop with one shard. Its turns run in the test's thread, which an error does not end. */
     private TurnLoop<String> loop(CompletionStage<Map<Integer, SweepReport>> sweep) {
         Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE, () -> () -> permit, false);
         gate.setFreezeCheck(() -> isSuspended);
@@ -110,8 +110,8 @@ class TurnLoopTests {
         when(client.instances().process()).thenReturn(PROCESS);
         when(client.instances().self().name()).thenReturn("web-1");
         when(client.instances().processes()).thenReturn(Set.of(PROCESS));
-        when(client.rosters().own()).thenReturn(Set.of(7));
-        when(client.rosters().sweep(any())).thenReturn(sweep);
+        when(client.shards().own()).thenReturn(Set.of(7));
+        when(client.shards().sweep(any())).thenReturn(sweep);
         // On a busy machine, the clock of a test can run far ahead of a turn in another thread
         WorkerSettings settings = new Binder(new MapConfigurationPropertySource(Map.of("timeout", "1d")))
                 .bindOrCreate("", WorkerSettings.class);
@@ -128,7 +128,7 @@ class TurnLoopTests {
                 rate,
                 metrics,
                 mock(),
-                (kind, roster, events) -> {});
+                (kind, shard, events) -> {});
         loop.phases().takeTurns();
         return loop;
     }
@@ -140,61 +140,60 @@ class TurnLoopTests {
         }
     }
 
-    /** The loop's roster, with workers that are due. */
-    private WorkerRoster rosterOf(int workers) {
-        WorkerRoster roster = new WorkerRoster();
+    /** The loop's shard, with workers that are due. */
+    private Shard shardOf(int workers) {
+        Shard shard = new Shard();
         List<NewWorker> due = IntStream.range(0, workers)
                 .mapToObj(number -> new NewWorker("Site " + number, "\"new\"".getBytes(UTF_8), Deadline.planned(0, 1)))
                 .toList();
-        roster.commands().enlist(UUID.randomUUID(), NewWorkers.of(due), 0);
+        shard.commands().enlist(UUID.randomUUID(), NewWorkers.of(due), 0);
         when(client.instances().self().id()).thenReturn(PROCESS);
-        when(client.rosters().exchange(eq(7), any(), any()))
-                .then(call ->
-                        CompletableFuture.completedStage(roster.exchange(call.getArgument(1), call.getArgument(2))));
-        return roster;
+        when(client.shards().poll(eq(7), any(), any()))
+                .then(call -> CompletableFuture.completedStage(shard.poll(call.getArgument(1), call.getArgument(2))));
+        return shard;
     }
 
-    private static Stream<WorkerEntry> entries(WorkerRoster roster) {
-        return Stream.of(roster.snapshot().entries());
+    private static Stream<WorkerEntry> entries(Shard shard) {
+        return Stream.of(shard.snapshot().entries());
     }
 
-    /** What a loop asks of its only roster, after a sweep has reported this. */
-    private Exchange.@Nullable Request requestAfter(Map<Integer, SweepReport> sweep) {
+    /** What a loop asks of its only shard, after a sweep has reported this. */
+    private Poll.@Nullable Request requestAfter(Map<Integer, SweepReport> sweep) {
         TurnLoop<String> loop = loop(CompletableFuture.completedStage(sweep));
         when(client.instances().processes())
                 .thenReturn(Set.of(PROCESS, new UUID(0, 2)))
                 .thenReturn(Set.of(PROCESS));
 
         loop.step();
-        loop.step(); // repeats its exchange, as a process has gone
+        loop.step(); // repeats its poll, as a process has gone
 
-        ArgumentCaptor<Exchange> sent = ArgumentCaptor.captor();
-        verify(client.rosters(), times(2)).exchange(eq(7), sent.capture(), any());
+        ArgumentCaptor<Poll> sent = ArgumentCaptor.captor();
+        verify(client.shards(), times(2)).poll(eq(7), sent.capture(), any());
         return sent.getValue().request();
     }
 
     @Test
-    void sweepsDoNotPileUpWhileRostersAreSlow() {
+    void sweepsDoNotPileUpWhileShardsAreSlow() {
         run(loop(new CompletableFuture<>()), 4_000);
-        verify(client.rosters(), times(2)).sweep(any());
+        verify(client.shards(), times(2)).sweep(any());
     }
 
     @Test
     void nothingIsRepeatedWhileItMayStillWaitAtThisInstance() {
         TurnLoop<String> loop = loop(new CompletableFuture<>());
-        when(client.rosters().isBacklogged()).thenReturn(true);
+        when(client.shards().isBacklogged()).thenReturn(true);
 
         run(loop, 20_000);
 
-        verify(client.rosters()).sweep(any());
-        verify(client.rosters()).exchange(eq(7), any(), any());
+        verify(client.shards()).sweep(any());
+        verify(client.shards()).poll(eq(7), any(), any());
     }
 
     @Test
-    void sweepsBackOffWhileARosterIsMissing() {
+    void sweepsBackOffWhileAShardIsMissing() {
         run(loop(CompletableFuture.completedStage(Map.of())), 10_000);
 
-        verify(client.rosters(), atMost(7)).sweep(any());
+        verify(client.shards(), atMost(7)).sweep(any());
     }
 
     /** Steps only when the loop asks for it, as its thread does. */
@@ -210,8 +209,8 @@ class TurnLoopTests {
     }
 
     @Test
-    void loopAtRestSleepsUntilARosterWakesIt() {
-        WorkerRoster roster = rosterOf(0);
+    void loopAtRestSleepsUntilAShardWakesIt() {
+        Shard shard = shardOf(0);
         TurnLoop<String> loop =
                 loop(CompletableFuture.completedStage(Map.of(7, new SweepReport(0, Deadline.NEVER, true))));
         stepsIn(loop, 30_000);
@@ -220,17 +219,17 @@ class TurnLoopTests {
         loop.simulate(() -> isWoken.set(true));
 
         NewWorker due = new NewWorker("Site", "\"new\"".getBytes(UTF_8), Deadline.planned(0, 1));
-        roster.commands().enlist(UUID.randomUUID(), NewWorkers.of(List.of(due)), 0);
+        shard.commands().enlist(UUID.randomUUID(), NewWorkers.of(List.of(due)), 0);
         while (isWoken.getAndSet(false)) {
             loop.step();
         }
 
-        assertThat(roster.living()).singleElement().returns(1, WorkerSnapshot::turns);
+        assertThat(shard.living()).singleElement().returns(1, WorkerSnapshot::turns);
     }
 
     @Test
     void loopPollsWhileTurnsWaitForThreadsThatDoNotWakeIt() {
-        rosterOf(300);
+        shardOf(300);
         threads = task -> {};
         TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
         stepsIn(loop, 5_000);
@@ -239,21 +238,21 @@ class TurnLoopTests {
     }
 
     @Test
-    void rostersWithABacklogShareTheThreads() {
-        Map<Integer, SweepReport> rosters =
+    void shardsWithABacklogShareTheThreads() {
+        Map<Integer, SweepReport> shards =
                 IntStream.range(0, 8).boxed().collect(Collectors.toMap(key -> key, key -> new SweepReport(1, 0, true)));
-        TurnLoop<String> loop = loop(CompletableFuture.completedStage(rosters));
-        when(client.rosters().own()).thenReturn(rosters.keySet());
-        Exchange.Answer backlog = Exchange.Answer.withoutTurns(new long[0], 0, 0);
-        // Each roster answers once. Its second exchange stays in flight, and so keeps the threads that it has reserved
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(shards));
+        when(client.shards().own()).thenReturn(shards.keySet());
+        Poll.Answer backlog = Poll.Answer.withoutTurns(new long[0], 0, 0);
+        // Each shard answers once. Its second poll stays in flight, and so keeps the threads that it has reserved
         Set<Integer> answered = new HashSet<>();
         List<Integer> reserved = new ArrayList<>();
-        when(client.rosters().exchange(anyInt(), any(), any())).then(call -> {
+        when(client.shards().poll(anyInt(), any(), any())).then(call -> {
             if (answered.add(call.getArgument(0))) {
                 return CompletableFuture.completedStage(backlog);
             }
-            Exchange exchange = call.getArgument(1);
-            reserved.add(Objects.requireNonNull(exchange.request()).limit());
+            Poll poll = call.getArgument(1);
+            reserved.add(Objects.requireNonNull(poll.request()).limit());
             return new CompletableFuture<>();
         });
 
@@ -263,8 +262,8 @@ class TurnLoopTests {
     }
 
     @Test
-    void scatteredDeadlinesShareExchangesAndNoTurnIsEarly() {
-        WorkerRoster roster = rosterOf(2_000);
+    void scatteredDeadlinesSharePollsAndNoTurnIsEarly() {
+        Shard shard = shardOf(2_000);
         SplittableRandom random = new SplittableRandom(47);
         LongSummaryStatistics lateness = new LongSummaryStatistics();
         worker = (state, turn) -> {
@@ -277,18 +276,18 @@ class TurnLoopTests {
         TurnLoop<String> loop =
                 loop(CompletableFuture.completedStage(Map.of(7, new SweepReport(1, Deadline.NEVER, true))));
         stepsIn(loop, 5_000);
-        clearInvocations(client.rosters());
+        clearInvocations(client.shards());
 
         stepsIn(loop, 10_000);
 
-        assertThat(roster.living()).allMatch(each -> each.turns() >= 3);
+        assertThat(shard.living()).allMatch(each -> each.turns() >= 3);
         assertThat(lateness.getMin()).isNotNegative();
-        assertThat(lateness.getMax()).isLessThanOrEqualTo(ExchangeRounds.MAX_SPACING_MILLIS);
-        verify(client.rosters(), atMost(100)).exchange(eq(7), any(), any());
+        assertThat(lateness.getMax()).isLessThanOrEqualTo(PollRounds.MAX_SPACING_MILLIS);
+        verify(client.shards(), atMost(100)).poll(eq(7), any(), any());
     }
 
     @Test
-    void resultsWaitForTheExchangeThatFetchesTheNextTurns() {
+    void resultsWaitForThePollThatFetchesTheNextTurns() {
         LoopFixture loop = new LoopFixture();
         loop.schedule = state -> Schedule.every(Duration.ofHours(1));
         IntStream.range(0, 70).forEach(number -> loop.enlist("Site " + number)); // a busy kind
@@ -310,18 +309,18 @@ class TurnLoopTests {
     }
 
     @Test
-    void turnsOfAnExchangeDoNotBeginIfAnInstanceWasLostMeanwhile() {
-        WorkerRoster roster = rosterOf(1);
+    void turnsOfAPollDoNotBeginIfAnInstanceWasLostMeanwhile() {
+        Shard shard = shardOf(1);
         TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
         Permit next = Permit.granted(2, 2);
-        Rosters rosters = client.rosters();
+        Shards shards = client.shards();
         doAnswer(call -> {
-                    Exchange.Answer answer = roster.exchange(call.getArgument(1), call.getArgument(2));
+                    Poll.Answer answer = shard.poll(call.getArgument(1), call.getArgument(2));
                     permit = answer.due().isEmpty() || permit.equals(next) ? permit : Permit.PENDING;
                     return CompletableFuture.completedStage(answer);
                 })
-                .when(rosters)
-                .exchange(eq(7), any(), any());
+                .when(shards)
+                .poll(eq(7), any(), any());
         AtomicInteger turns = new AtomicInteger();
         worker = (state, turn) -> "turn " + turns.incrementAndGet();
 
@@ -335,19 +334,19 @@ class TurnLoopTests {
     }
 
     @Test
-    void exchangeWithoutAnAnswerIsRepeatedSoonAndThenLessOften() {
+    void pollWithoutAnAnswerIsRepeatedSoonAndThenLessOften() {
         TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
 
         run(loop, 2_500);
-        verify(client.rosters(), times(2)).exchange(eq(7), any(), any());
+        verify(client.shards(), times(2)).poll(eq(7), any(), any());
 
         run(loop, 30_000);
-        verify(client.rosters(), times(4)).exchange(eq(7), any(), any());
+        verify(client.shards(), times(4)).poll(eq(7), any(), any());
     }
 
     @Test
     void turnRunsAgainIfAnErrorEndsItsThread() {
-        WorkerRoster roster = rosterOf(1);
+        Shard shard = shardOf(1);
         worker = (state, turn) -> {
             worker = (again, second) -> "done";
             throw new IllegalStateException() {
@@ -360,12 +359,12 @@ class TurnLoopTests {
 
         run(loop(CompletableFuture.completedStage(LOADED)), 3_000);
 
-        assertThat(roster.living()).singleElement().returns(1, WorkerSnapshot::turns);
+        assertThat(shard.living()).singleElement().returns(1, WorkerSnapshot::turns);
     }
 
     @Test
-    void rateSpacesAttemptsAndRetriesWhichWaitInTheirRoster() {
-        WorkerRoster roster = rosterOf(3);
+    void rateSpacesAttemptsAndRetriesWhichWaitInTheirShard() {
+        Shard shard = shardOf(3);
         List<Long> begins = new ArrayList<>();
         worker = (state, turn) -> {
             begins.add(now.toEpochMilli());
@@ -376,7 +375,7 @@ class TurnLoopTests {
 
         while (now.toEpochMilli() < VirtualTime.START + 11_000) {
             now = now.plusMillis(Math.min(loop.step(), 20));
-            assertThat(entries(roster).filter(entry -> entry.attempt() != null)).hasSizeLessThan(2);
+            assertThat(entries(shard).filter(entry -> entry.attempt() != null)).hasSizeLessThan(2);
         }
 
         assertThat(begins).hasSize(6);
@@ -386,8 +385,8 @@ class TurnLoopTests {
     }
 
     @Test
-    void turnsThatWaitForAPoolKeepTheirTimeoutAndMostStayInTheirRoster() {
-        WorkerRoster roster = rosterOf(100);
+    void turnsThatWaitForAPoolKeepTheirTimeoutAndMostStayInTheirShard() {
+        Shard shard = shardOf(100);
         AtomicInteger active = new AtomicInteger(1);
         gates = List.of(new PoolGate(
                 new ApplicationPool("dataSource", List.of("key"), () -> 2, active::get, () -> 0, mock()), () -> now));
@@ -411,7 +410,7 @@ class TurnLoopTests {
         now = now.plus(Duration.ofDays(2));
         run(loop, 2_000);
 
-        assertThat(entries(roster).filter(entry -> entry.attempt() != null)).hasSize(8);
+        assertThat(entries(shard).filter(entry -> entry.attempt() != null)).hasSize(8);
         verify(metrics, atLeastOnce()).report(anyInt(), anyLong(), contains("'dataSource'"), anyLong());
         assertThat(loop.delay().orElseThrow().connections())
                 .hasSize(8)
@@ -419,7 +418,7 @@ class TurnLoopTests {
         active.set(0);
         await().pollInterval(Duration.ofMillis(1)).until(() -> {
             now = now.plusMillis(loop.step());
-            return roster.living().stream().allMatch(each -> each.turns() == 1);
+            return shard.living().stream().allMatch(each -> each.turns() == 1);
         });
         verify(metrics, never()).countAttempt(argThat(TurnResult::isFailure), anyBoolean(), anyLong(), anyLong());
         verify(metrics, never()).countTimeout();
@@ -427,7 +426,7 @@ class TurnLoopTests {
 
     @Test
     void retriesSpreadOverTheSecondHalfOfTheirPauseAlsoAtTheLongest() {
-        WorkerRoster roster = rosterOf(200);
+        Shard shard = shardOf(200);
         worker = (state, turn) -> {
             throw new IOException("Status 503");
         };
@@ -438,13 +437,13 @@ class TurnLoopTests {
             now = now.plus(Duration.ofHours(1));
             long failedAt = now.toEpochMilli();
             stepsIn(loop, 400);
-            assertThat(entries(roster)).allMatch(entry -> entry.failedAttempts() == failed);
+            assertThat(entries(shard)).allMatch(entry -> entry.failedAttempts() == failed);
 
             long pause = Math.min(1_000L << (attempt - 1), 3_600_000);
-            Map<Long, Long> byTenth = roster.living().stream()
+            Map<Long, Long> byTenth = shard.living().stream()
                     .collect(Collectors.groupingBy(
                             each -> Math.min(9, (each.nextTurnAt() - failedAt) * 10 / pause), Collectors.counting()));
-            assertThat(roster.living()).allMatch(each -> each.nextTurnAt() <= failedAt + pause);
+            assertThat(shard.living()).allMatch(each -> each.nextTurnAt() <= failedAt + pause);
             assertThat(byTenth)
                     .containsOnlyKeys(5L, 6L, 7L, 8L, 9L)
                     .allSatisfy((tenth, count) -> assertThat(count).isBetween(20L, 60L));
@@ -452,25 +451,25 @@ class TurnLoopTests {
     }
 
     @Test
-    void loadedRosterIsAskedForTurns() {
-        assertThat(requestAfter(LOADED)).isEqualTo(Exchange.Request.of(Set.of(PROCESS), 256));
+    void loadedShardIsAskedForTurns() {
+        assertThat(requestAfter(LOADED)).isEqualTo(Poll.Request.of(Set.of(PROCESS), 256));
     }
 
     @Test
-    void rosterThatIsNotLoadedIsAskedForNoTurns() {
-        assertThat(requestAfter(Map.of())).isEqualTo(Exchange.Request.of(Set.of(PROCESS), 0));
+    void shardThatIsNotLoadedIsAskedForNoTurns() {
+        assertThat(requestAfter(Map.of())).isEqualTo(Poll.Request.of(Set.of(PROCESS), 0));
     }
 
     @Test
-    void suspendedInstanceTakesNoTurnsAndTellsItsRostersThatItMayBeOutnumbered() {
+    void suspendedInstanceTakesNoTurnsAndTellsItsShardsThatItMayBeOutnumbered() {
         isSuspended = true;
-        assertThat(requestAfter(LOADED)).isEqualTo(Exchange.Request.of(Set.of(PROCESS), 0, Option.IN_MINORITY));
+        assertThat(requestAfter(LOADED)).isEqualTo(Poll.Request.of(Set.of(PROCESS), 0, Option.IN_MINORITY));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"stays", "is replaced", "moves away"})
-    void waitingTurnsOfPausedAndTerminatedWorkersNeverBegin(String fateOfRoster) {
-        WorkerRoster first = rosterOf(2);
+    void waitingTurnsOfPausedAndTerminatedWorkersNeverBegin(String fateOfShard) {
+        Shard first = shardOf(2);
         List<Runnable> slowThreads = new ArrayList<>();
         threads = slowThreads::add;
         List<String> begun = new ArrayList<>();
@@ -481,17 +480,17 @@ class TurnLoopTests {
         TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
         run(loop, 500);
         assertThat(entries(first)).allMatch(entry -> entry.attempt() != null);
-        boolean stays = fateOfRoster.equals("stays");
-        WorkerRoster roster = stays ? first : WorkerRoster.of(first.snapshot());
-        Rosters rosters = client.rosters();
-        doAnswer(call -> CompletableFuture.completedStage(roster.exchange(call.getArgument(1), call.getArgument(2))))
-                .when(rosters)
-                .exchange(eq(7), any(), any());
+        boolean stays = fateOfShard.equals("stays");
+        Shard shard = stays ? first : Shard.of(first.snapshot());
+        Shards shards = client.shards();
+        doAnswer(call -> CompletableFuture.completedStage(shard.poll(call.getArgument(1), call.getArgument(2))))
+                .when(shards)
+                .poll(eq(7), any(), any());
 
-        roster.commands().control(UUID.randomUUID(), Selections.containing("Site 0"), CommandHandler.Control.PAUSE, 1);
-        roster.terminate(UUID.randomUUID(), Selections.containing("Site 1"), 1);
+        shard.commands().control(UUID.randomUUID(), Selections.containing("Site 0"), CommandHandler.Control.PAUSE, 1);
+        shard.terminate(UUID.randomUUID(), Selections.containing("Site 1"), 1);
         if (!stays) {
-            when(rosters.own()).thenReturn(fateOfRoster.equals("moves away") ? Set.of() : Set.of(7));
+            when(shards.own()).thenReturn(fateOfShard.equals("moves away") ? Set.of() : Set.of(7));
             loop.noticeChange();
             run(loop, 1_000);
         }
@@ -499,14 +498,14 @@ class TurnLoopTests {
         run(loop, 500);
 
         assertThat(begun).isEmpty();
-        assertThat(entries(roster)).singleElement().returns(null, WorkerEntry::attempt);
-        assertThat(roster.snapshot().orphans()).isEmpty();
+        assertThat(entries(shard)).singleElement().returns(null, WorkerEntry::attempt);
+        assertThat(shard.snapshot().orphans()).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void turnThatOutlastsAGracefulStopIsRepeatedAfterItAndCountsAsNoCrash(boolean isKilledEarly) {
-        WorkerRoster first = rosterOf(1);
+        Shard first = shardOf(1);
         Semaphore answer = new Semaphore(0);
         worker = (state, turn) -> {
             answer.acquireUninterruptibly();
@@ -526,17 +525,17 @@ class TurnLoopTests {
         run(loop, 500);
         answer.release();
 
-        WorkerRoster roster = WorkerRoster.of(first.snapshot());
+        Shard shard = Shard.of(first.snapshot());
         UUID next = new UUID(0, 2);
-        assertThat(takeOver(roster, next, Set.of(PROCESS, next), 1)).isEmpty();
-        assertThat(takeOver(roster, next, Set.of(next), 2)).hasSize(1);
-        assertThat(entries(roster)).singleElement().returns(0, WorkerEntry::crashes);
+        assertThat(takeOver(shard, next, Set.of(PROCESS, next), 1)).isEmpty();
+        assertThat(takeOver(shard, next, Set.of(next), 2)).hasSize(1);
+        assertThat(entries(shard)).singleElement().returns(0, WorkerEntry::crashes);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void instanceThatStopsWithoutAPermitDeliversItsResultsAndTakesNoTurns(boolean hasRosterMoved) {
-        WorkerRoster roster = rosterOf(1);
+    void instanceThatStopsWithoutAPermitDeliversItsResultsAndTakesNoTurns(boolean hasShardMoved) {
+        Shard shard = shardOf(1);
         worker = (state, turn) -> {
             permit = Permit.PENDING;
             turn.next(Duration.ZERO);
@@ -545,27 +544,27 @@ class TurnLoopTests {
         TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
         run(loop, 500);
         permit = Permit.denied("The database is away");
-        when(client.rosters().own()).thenReturn(hasRosterMoved ? Set.of() : Set.of(7));
+        when(client.shards().own()).thenReturn(hasShardMoved ? Set.of() : Set.of(7));
         loop.noticeChange();
         run(loop, 500);
-        assertThat(roster.living()).singleElement().returns(0, WorkerSnapshot::turns);
+        assertThat(shard.living()).singleElement().returns(0, WorkerSnapshot::turns);
 
         loop.phases().endTurns();
         loop.step();
         assertThat(loop.phases().haveTurnsEnded())
-                .as("before the answer of the roster")
+                .as("before the answer of the shard")
                 .isFalse();
         run(loop, 500);
 
         assertThat(loop.phases().haveTurnsEnded()).isTrue();
-        assertThat(roster.living()).singleElement().returns(1, WorkerSnapshot::turns);
-        assertThat(entries(roster)).singleElement().returns(null, WorkerEntry::attempt);
+        assertThat(shard.living()).singleElement().returns(1, WorkerSnapshot::turns);
+        assertThat(entries(shard)).singleElement().returns(null, WorkerEntry::attempt);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void turnThatFailsDuringAHandoverIsLeftToTheNextOwnerWhileOthersGoOn(boolean doesRosterMove) {
-        WorkerRoster roster = rosterOf(2);
+    void turnThatFailsDuringAHandoverIsLeftToTheNextOwnerWhileOthersGoOn(boolean doesShardMove) {
+        Shard shard = shardOf(2);
         List<String> attempts = new ArrayList<>();
         worker = (state, turn) -> {
             attempts.add(turn.name());
@@ -581,8 +580,8 @@ class TurnLoopTests {
         run(loop, 5_000);
         assertThat(attempts).containsOnlyOnce("Site 0").hasSizeGreaterThan(4);
 
-        if (doesRosterMove) {
-            when(client.rosters().own()).thenReturn(Set.of());
+        if (doesShardMove) {
+            when(client.shards().own()).thenReturn(Set.of());
             loop.noticeChange();
         } else {
             loop.phases().endTurns();
@@ -590,15 +589,15 @@ class TurnLoopTests {
         run(loop, 500);
 
         UUID next = new UUID(0, 2);
-        assertThat(takeOver(roster, next, Set.of(PROCESS, next), 1))
+        assertThat(takeOver(shard, next, Set.of(PROCESS, next), 1))
                 .extracting(WorkerSnapshot::name)
                 .containsExactly("Site 0");
-        assertThat(entries(roster)).allMatch(entry -> entry.failure() == null);
+        assertThat(entries(shard)).allMatch(entry -> entry.failure() == null);
     }
 
     @Test
     void turnThatFailsDuringAPauseIsRepeatedWhenTurnsBeginAgain() {
-        WorkerRoster roster = rosterOf(1);
+        Shard shard = shardOf(1);
         worker = (state, turn) -> {
             throw new IllegalStateException("Read timed out");
         };
@@ -611,12 +610,12 @@ class TurnLoopTests {
         loop.phases().takeTurns();
         run(loop, 500);
 
-        assertThat(roster.living()).singleElement().returns(1, WorkerSnapshot::turns);
+        assertThat(shard.living()).singleElement().returns(1, WorkerSnapshot::turns);
     }
 
     @Test
     void retryAfterCountsDuringAHandover() {
-        WorkerRoster roster = rosterOf(1);
+        Shard shard = shardOf(1);
         worker = (state, turn) -> {
             turn.retryAfter(Duration.ofHours(1));
             throw new IllegalStateException("Too many requests");
@@ -629,12 +628,12 @@ class TurnLoopTests {
         run(loop, 5_000);
 
         UUID next = new UUID(0, 2);
-        assertThat(takeOver(roster, next, Set.of(PROCESS, next), 1)).isEmpty();
+        assertThat(takeOver(shard, next, Set.of(PROCESS, next), 1)).isEmpty();
     }
 
     @Test
     void failuresDuringAHandoverLeaveTheThreadsToOtherWorkers() {
-        rosterOf(2_000);
+        shardOf(2_000);
         List<String> attempts = new ArrayList<>();
         worker = (state, turn) -> {
             attempts.add(turn.name());
@@ -650,20 +649,20 @@ class TurnLoopTests {
 
     @Test
     void stoppingInstanceBacksOffWhileItsPermitIsPending() {
-        WorkerRoster roster = rosterOf(1);
+        Shard shard = shardOf(1);
         worker = (state, turn) -> {
             permit = Permit.PENDING;
             return state;
         };
         TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
         run(loop, 500);
-        clearInvocations(client.rosters());
+        clearInvocations(client.shards());
 
         loop.phases().endTurns();
         stepsIn(loop, 2_500);
 
-        verify(client.rosters(), times(3)).exchange(eq(7), any(), any());
-        assertThat(roster.living()).singleElement().returns(1, WorkerSnapshot::turns);
+        verify(client.shards(), times(3)).poll(eq(7), any(), any());
+        assertThat(shard.living()).singleElement().returns(1, WorkerSnapshot::turns);
 
         permit = Permit.ALWAYS;
         stepsIn(loop, 100);
@@ -671,22 +670,21 @@ class TurnLoopTests {
     }
 
     @Test
-    void unansweredExchangeIsReplacedAtOnceWhenItsRosterMoves() {
+    void unansweredPollIsReplacedAtOnceWhenItsShardMoves() {
         TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
         loop.step();
 
-        when(client.rosters().own()).thenReturn(Set.of());
+        when(client.shards().own()).thenReturn(Set.of());
         loop.noticeChange();
         loop.step();
 
-        verify(client.rosters(), times(2)).exchange(eq(7), any(), any());
+        verify(client.shards(), times(2)).poll(eq(7), any(), any());
     }
 
-    private List<WorkerSnapshot> takeOver(WorkerRoster roster, UUID process, Set<UUID> processes, long token) {
-        Exchange.Request request = Exchange.Request.of(processes, 1, Option.TAKES_SUSPECT);
+    private List<WorkerSnapshot> takeOver(Shard shard, UUID process, Set<UUID> processes, long token) {
+        Poll.Request request = Poll.Request.of(processes, 1, Option.TAKES_SUSPECT);
         Sender here = new Sender(process, now);
-        return roster.exchange(
-                        new Exchange(here, process, "web-2", request, token, TurnResults.of(List.of()), new long[0], 0))
+        return shard.poll(new Poll(here, process, "web-2", request, token, TurnResults.of(List.of()), new long[0], 0))
                 .due();
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.boot.EngineInternals;
-import dev.dispatch.engine.cluster.Rosters;
+import dev.dispatch.engine.cluster.Shards;
 import dev.dispatch.fixtures.DeviceApplication;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.InstanceBuilder;
@@ -112,7 +112,7 @@ class NewKindTests {
 
     @Test
     void oldInstanceStoresTheWorkersOfANewKindAndAppliesItsOutbox() {
-        // No backup needs the new instance, so it owns no roster while its runner enlists
+        // No backup needs the new instance, so it owns no shard while its runner enlists
         String[] settings = {STORE, STORED, "--dispatch.cluster.backups=0"};
         ConfigurableApplicationContext old = startOld(settings);
         ConfigurableApplicationContext next = startNew(mails -> mails.enlist(MAILS), settings);
@@ -158,7 +158,7 @@ class NewKindTests {
                 () -> startNew(mails -> hasRun.set(true), STORE),
                 Thread.ofPlatform().daemon()::start);
         try {
-            mailRosters(old);
+            mailShards(old);
             await().during(Duration.ofSeconds(5)).failFast(hasRun::get).untilFalse(hasRun);
         } finally {
             loads.complete(true);
@@ -176,7 +176,7 @@ class NewKindTests {
         mails(first).enlist(MAILS);
         List<String> waiting = awaitShare(first);
         assertThat(mails(first).terminate(waiting.get(0))).isTrue();
-        Rosters atOld = mailRosters(old);
+        Shards atOld = mailShards(old);
 
         first.close();
         await().until(() -> !atOld.isServed() && atOld.own().isEmpty());
@@ -208,7 +208,7 @@ class NewKindTests {
         ConfigurableApplicationContext next = startNew(mails -> mails.enlist(MAILS), STORE);
         await().until(() -> !sent.isEmpty()
                 && EngineInternals.member(next).getPartitionService().isClusterSafe());
-        Rosters atOld = mailRosters(old);
+        Shards atOld = mailShards(old);
 
         MAILS.keySet().forEach(mails(next)::terminate);
         mails(next).enlist(Map.of("last", "draft"));
@@ -275,12 +275,12 @@ class NewKindTests {
                 STORE);
     }
 
-    private static Rosters mailRosters(ConfigurableApplicationContext instance) {
+    private static Shards mailShards(ConfigurableApplicationContext instance) {
 
         // The wait can include the start of an application
         await().atMost(Duration.ofMinutes(3))
                 .until(() -> EngineInternals.clusterKinds(instance).containsKey("mails"));
-        return EngineInternals.rosters(instance, "mails");
+        return EngineInternals.shards(instance, "mails");
     }
 
     private ConfigurableApplicationContext start(InstanceBuilder application, String... settings) {

@@ -29,7 +29,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Queries over the rosters of two instances. */
+/** Queries over the shards of two instances. */
 @Slow
 class QueriesInClusterTests {
 

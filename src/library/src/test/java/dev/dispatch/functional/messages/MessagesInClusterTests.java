@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.boot.EngineInternals;
-import dev.dispatch.engine.cluster.Rosters;
+import dev.dispatch.engine.cluster.Shards;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.testing.Slow;
@@ -273,7 +273,7 @@ class MessagesInClusterTests {
         awaitRows("dispatch_messages", 0);
         first.close();
 
-        // A roster loads only the workers that have ended within the last hour
+        // A shard loads only the workers that have ended within the last hour
         jdbc.update("UPDATE dispatch_workers SET ended_at = ended_at - 7200000");
         String select = "SELECT name, enlisted_at, ended_at FROM dispatch_workers WHERE finished = 1 ORDER BY name";
         var records = jdbc.queryForList(select);
@@ -444,16 +444,16 @@ class MessagesInClusterTests {
     }
 
     private static Stream<String> namesAt(ConfigurableApplicationContext instance, String owner, String prefix) {
-        Rosters rosters = EngineInternals.rosters(instance, "texts");
+        Shards shards = EngineInternals.shards(instance, "texts");
         return IntStream.range(0, 1_000)
                 .mapToObj(number -> prefix + number)
-                .filter(name -> rosters.ownerName(rosters.key(name)).equals(owner));
+                .filter(name -> shards.ownerName(shards.key(name)).equals(owner));
     }
 
     private static void awaitBalance(ConfigurableApplicationContext instance) {
-        Rosters rosters = EngineInternals.rosters(instance, "texts");
+        Shards shards = EngineInternals.shards(instance, "texts");
         await().atMost(Duration.ofMinutes(2))
-                .until(() -> Math.abs(2 * rosters.own().size() - rosters.all().size()) <= 1
+                .until(() -> Math.abs(2 * shards.own().size() - shards.all().size()) <= 1
                         && EngineInternals.member(instance)
                                 .getPartitionService()
                                 .isClusterSafe());

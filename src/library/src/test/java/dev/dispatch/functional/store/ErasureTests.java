@@ -246,8 +246,7 @@ class ErasureTests {
             customers.call(sender, new Mail("", Effect.GOES_TO_ADA, null)); // waits for room in the mailbox
         }
         assertThat(dispatch.instances())
-                .allSatisfy(
-                        each -> assertThat(memoryWithMarker(each)).anyMatch(path -> path.startsWith("WorkerRoster")));
+                .allSatisfy(each -> assertThat(memoryWithMarker(each)).anyMatch(path -> path.startsWith("Shard")));
 
         otherThanOwner(customers).erase(ADA);
 
@@ -387,9 +386,9 @@ class ErasureTests {
                 .contains(MARKER);
     }
 
-    /** Rosters drop their data at once. Elsewhere, the answer to an earlier request may still be under way. */
+    /** Shards drop their data at once. Elsewhere, the answer to an earlier request may still be under way. */
     private void assertNoMemoryHasMarker() {
-        assertThat(memoryWithMarker()).noneMatch(path -> path.startsWith("WorkerRoster"));
+        assertThat(memoryWithMarker()).noneMatch(path -> path.startsWith("Shard"));
         await().untilAsserted(() -> assertThat(memoryWithMarker()).isEmpty());
     }
 

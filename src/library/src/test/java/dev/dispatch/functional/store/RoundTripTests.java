@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.partition.PartitionService;
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.cluster.protocol.ExchangeTurns;
+import dev.dispatch.engine.cluster.protocol.PollTurns;
 import dev.dispatch.engine.member.transport.TransportTap;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.ItemApplication;
@@ -83,7 +83,7 @@ class RoundTripTests {
     private final AtomicInteger statements = new AtomicInteger();
     private final AtomicInteger packets = new AtomicInteger();
     private final AtomicInteger commands = new AtomicInteger();
-    private final AtomicInteger exchanges = new AtomicInteger();
+    private final AtomicInteger polls = new AtomicInteger();
     private final Semaphore results = new Semaphore(0);
     private final AtomicInteger lastName = new AtomicInteger();
 
@@ -112,40 +112,40 @@ class RoundTripTests {
     }
 
     @Test
-    void jobTakesOneSaveAndTwoExchanges() {
+    void jobTakesOneSaveAndTwoPolls() {
         assertOneRun(() -> {
             jobs.enlist(remoteName(), new Job(true));
             awaitResults(1);
 
             assertThat(statements).as("statements").hasValue(1);
-            assertThat(exchanges).as("exchanges").hasValue(2);
+            assertThat(polls).as("polls").hasValue(2);
             assertThat(packets).as("packets").hasValueLessThanOrEqualTo(8);
-            // The call and its replay, the checkpoint, the comparison, the acknowledgment, and the exchanges
+            // The call and its replay, the checkpoint, the comparison, the acknowledgment, and the polls
             assertThat(commands).as("commands").hasValueLessThanOrEqualTo(7);
         });
     }
 
     @Test
-    void jobOfATransactionTakesOneInsertOneQueryAndTwoExchanges() {
+    void jobOfATransactionTakesOneInsertOneQueryAndTwoPolls() {
         assertOneRun(() -> {
             transaction.executeWithoutResult(status -> jobs.onCommit().enlist(remoteName(), new Job(true)));
             awaitResults(1);
 
             assertThat(statements).as("statements").hasValue(2);
-            assertThat(exchanges).as("exchanges").hasValue(2);
+            assertThat(polls).as("polls").hasValue(2);
             assertThat(packets).as("packets").hasValueLessThanOrEqualTo(7);
-            // The wake-up call, the replay of the row, and the exchanges
+            // The wake-up call, the replay of the row, and the polls
             assertThat(commands).as("commands").hasValueLessThanOrEqualTo(4);
         });
     }
 
     @Test
-    void callTakesOneSaveAndTwoExchanges() {
+    void callTakesOneSaveAndTwoPolls() {
         assertOneRun(() -> {
             jobs.call(remoteName(), new Ping());
 
             assertThat(statements).as("statements").hasValue(1);
-            assertThat(exchanges).as("exchanges").hasValue(2);
+            assertThat(polls).as("polls").hasValue(2);
             assertThat(packets).as("packets").hasValueLessThanOrEqualTo(11);
             // Those of a job, and a second request with its replay, because the worker does not exist yet
             assertThat(commands).as("commands").hasValueLessThanOrEqualTo(9);
@@ -163,13 +163,13 @@ class RoundTripTests {
     }
 
     @Test
-    void jobsOfAMapShareExchanges() {
+    void jobsOfAMapSharePolls() {
         assertOneRun(() -> {
             jobs.enlist(batch(new Job(true)));
             awaitResults(BATCH);
 
             assertThat(statements).as("statements").hasValueLessThanOrEqualTo(30);
-            assertThat(exchanges).as("exchanges").hasValueLessThanOrEqualTo(BATCH / 5);
+            assertThat(polls).as("polls").hasValueLessThanOrEqualTo(BATCH / 5);
             assertThat(packets).as("packets").hasValueLessThanOrEqualTo(150 * lanes);
         });
     }
@@ -193,7 +193,7 @@ class RoundTripTests {
                 .pollInterval(Duration.ofMillis(20))
                 .atMost(Duration.ofMinutes(1))
                 .untilAsserted(() -> {
-                    Stream.of(statements, packets, commands, exchanges).forEach(count -> count.set(0));
+                    Stream.of(statements, packets, commands, polls).forEach(count -> count.set(0));
                     results.drainPermits();
                     run.run();
                 });
@@ -223,9 +223,9 @@ class RoundTripTests {
         packets.incrementAndGet();
         commands.addAndGet(items.size());
         for (Object item : items) {
-            if (item instanceof ExchangeTurns turns) {
-                exchanges.incrementAndGet();
-                turns.exchange().results().forEach(result -> results.release());
+            if (item instanceof PollTurns turns) {
+                polls.incrementAndGet();
+                turns.poll().results().forEach(result -> results.release());
             }
         }
     }

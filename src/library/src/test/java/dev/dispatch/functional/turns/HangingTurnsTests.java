@@ -65,9 +65,9 @@ class HangingTurnsTests {
     }
 
     private Stream<WorkerEntry> entries() {
-        var rosters = EngineInternals.kind(dispatch.instance(0), "jobs").rosters();
-        return rosters.keys().stream()
-                .flatMap(rosters::pages)
+        var shards = EngineInternals.kind(dispatch.instance(0), "jobs").shards();
+        return shards.keys().stream()
+                .flatMap(shards::pages)
                 .flatMap(List::stream)
                 .map(WorkerSnapshot::entry);
     }

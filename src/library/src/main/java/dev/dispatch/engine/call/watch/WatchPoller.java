@@ -5,7 +5,7 @@ import static java.util.stream.Collectors.groupingBy;
 
 import dev.dispatch.engine.call.watch.Watches.Watch;
 import dev.dispatch.engine.cluster.ReplicatingClient;
-import dev.dispatch.engine.cluster.protocol.RosterQuery.FindWorkers;
+import dev.dispatch.engine.cluster.protocol.ShardQuery.FindWorkers;
 import dev.dispatch.engine.member.transport.BatchScope;
 import dev.dispatch.engine.model.query.Search.Result;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads the watched workers of one kind in rounds. Their owners keep no subscription, so a fault can only delay a
- * watch. All rosters are read at once, each page by page, and a slow one skips rounds. One thread uses all fields.
+ * watch. All shards are read at once, each page by page, and a slow one skips rounds. One thread uses all fields.
  */
 public final class WatchPoller {
     private static final long MIN_PERIOD_MILLIS = 100;
@@ -38,7 +38,7 @@ public final class WatchPoller {
     /** Expensive rounds are rarer, so that they leave the processors to the turns. */
     private static final int COST_PER_MILLISECOND = 35_000;
 
-    /** Each roster has one page under way, so this bounds the heap that reads need. */
+    /** Each shard has one page under way, so this bounds the heap that reads need. */
     private static final int PAGE_COST = 128_000;
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
@@ -47,7 +47,7 @@ public final class WatchPoller {
     private final ReplicatingClient client;
     private final Executor poller;
     private final Executor listeners;
-    private final Set<Integer> busyRosters = new HashSet<>();
+    private final Set<Integer> busyShards = new HashSet<>();
     private final Map<String, Integer> costs = new HashMap<>();
     private Map<String, List<Watch>> byName = Map.of();
 
@@ -101,8 +101,8 @@ public final class WatchPoller {
         CompletableFuture.delayedExecutor(period, MILLISECONDS, poller).execute(this::beginRound);
 
         var due = byName.keySet().stream().collect(groupingBy(client::key));
-        due.keySet().removeAll(busyRosters);
-        busyRosters.addAll(due.keySet());
+        due.keySet().removeAll(busyShards);
+        busyShards.addAll(due.keySet());
         BatchScope.run(() -> due.forEach((key, names) -> readPage(key, names.iterator(), byName)));
     }
 
@@ -114,7 +114,7 @@ public final class WatchPoller {
             cost += costs.getOrDefault(name, PAGE_COST / 2); // a state that was never read may be large
         }
         if (page.isEmpty() || client.gate().isRejoining()) {
-            busyRosters.remove(key);
+            busyShards.remove(key);
             return;
         }
         var answer = client.queryOnce(key, new FindWorkers(page));

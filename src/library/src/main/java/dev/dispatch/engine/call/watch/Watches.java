@@ -1,6 +1,6 @@
 package dev.dispatch.engine.call.watch;
 
-import dev.dispatch.engine.cluster.RosterClient;
+import dev.dispatch.engine.cluster.ShardClient;
 import dev.dispatch.engine.model.PresentFailure;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.turn.observation.CauseChain;
@@ -67,14 +67,14 @@ public final class Watches {
         }
     }
 
-    private final RosterClient rosters;
+    private final ShardClient shards;
     private final Set<Watch> open = Collections.synchronizedSet(new LinkedHashSet<>());
     private final Runnable onAdd;
     private final FailureLog problems;
 
     /** {@code onAdd} runs after each new watch. */
-    public Watches(String kind, RosterClient rosters, Runnable onAdd) {
-        this.rosters = rosters;
+    public Watches(String kind, ShardClient shards, Runnable onAdd) {
+        this.shards = shards;
         this.onAdd = onAdd;
         this.problems = new FailureLog(kind, "A watch of", "More watches of " + kind + " fail", System::nanoTime);
     }
@@ -105,7 +105,7 @@ public final class Watches {
     }
 
     synchronized WorkerWatch add(String name, Consumer<@Nullable WorkerSnapshot> listener) {
-        rosters.requireOpen(); // with the lock, so that no watch follows the closeAll of a stop
+        shards.requireOpen(); // with the lock, so that no watch follows the closeAll of a stop
         Watch watch = new Watch(name, listener);
         open.add(watch);
         onAdd.run();
@@ -123,7 +123,7 @@ public final class Watches {
     /** Runs the listeners of changed workers in the calling thread, for a test. */
     public void readNow() {
         for (Watch watch : all()) {
-            WorkerSnapshot worker = rosters.lookUp(watch.name).worker();
+            WorkerSnapshot worker = shards.lookUp(watch.name).worker();
             watch.offer(worker, digest(worker), Runnable::run);
         }
     }

@@ -22,10 +22,10 @@ import org.slf4j.LoggerFactory;
  * Decides what still fits into the heaps of an application's instances. Calls, turns, the outbox and loads of all kinds
  * share one budget. Thread-safe.
  *
- * <p>A measurement asks all rosters. So after each one, the budget grants a small part of the free memory without
+ * <p>A measurement asks all shards. So after each one, the budget grants a small part of the free memory without
  * measuring again. If a measurement is late or fails, the last one counts, less all that was granted since.
  *
- * <p>A full instance would crash, and its rosters would then overflow the others. The budget keeps no reserve for the
+ * <p>A full instance would crash, and its shards would then overflow the others. The budget keeps no reserve for the
  * loss of an instance, because it would then refuse workers that fit. An instance that waits for memory still becomes
  * ready, or an ordered start would never launch the next one.
  */

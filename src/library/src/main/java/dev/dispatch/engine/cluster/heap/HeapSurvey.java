@@ -1,12 +1,12 @@
 package dev.dispatch.engine.cluster.heap;
 
-import dev.dispatch.engine.cluster.Rosters;
+import dev.dispatch.engine.cluster.Shards;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.instances.Instance;
 import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.model.roster.CallTimes;
-import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.value.RosterBytes;
+import dev.dispatch.engine.model.roster.ShardId;
+import dev.dispatch.engine.model.value.ShardBytes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,28 +20,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Asks all rosters for their sizes, and finds the instances that hold them. Never blocks.
+ * Asks all shards for their sizes, and finds the instances that hold them. Never blocks.
  *
- * @param kinds the rosters of each kind, by its name; read at each measurement
+ * @param kinds the shards of each kind, by its name; read at each measurement
  * @param inTurns see {@link HeapUsage.Heap#inTurns}; only that of this instance is known
  */
-public record HeapSurvey(Instances instances, Map<String, Rosters> kinds, int replicas, LongSupplier inTurns) {
+public record HeapSurvey(Instances instances, Map<String, Shards> kinds, int replicas, LongSupplier inTurns) {
     public CompletableFuture<HeapUsage> measure() {
-        long pending = inTurns.getAsLong(); // first, because these changes are on their way into the rosters
-        Map<RosterId, RosterBytes> rosters = new ConcurrentHashMap<>();
+        long pending = inTurns.getAsLong(); // first, because these changes are on their way into the shards
+        Map<ShardId, ShardBytes> shards = new ConcurrentHashMap<>();
         List<CompletableFuture<?>> answers = new ArrayList<>();
         kinds.forEach((kind, all) -> answers.add(all.submit(all.all(), new SaveCommand.MeasureHeap())
                 .thenAcceptAsync(
-                        sizes -> sizes.forEach((key, bytes) -> rosters.put(new RosterId(kind, key), bytes)),
+                        sizes -> sizes.forEach((key, bytes) -> shards.put(new ShardId(kind, key), bytes)),
                         Runnable::run)
                 .toCompletableFuture()));
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .orTimeout(CallTimes.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                .thenApply(done -> new HeapUsage(rosters, heaps(pending), replicas));
+                .thenApply(done -> new HeapUsage(shards, heaps(pending), replicas));
     }
 
     private List<HeapUsage.Heap> heaps(long pending) {
-        Rosters any = kinds.values().iterator().next(); // all kinds share the same partitions
+        Shards any = kinds.values().iterator().next(); // all kinds share the same partitions
         Map<UUID, Set<Integer>> keys = new HashMap<>();
         for (int key : any.all()) {
             any.holders(key, replicas)

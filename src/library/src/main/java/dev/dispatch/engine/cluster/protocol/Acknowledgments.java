@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries acknowledgments from the owners of rosters to waiting callers. Best effort: a caller that gets none repeats
+ * Carries acknowledgments from the owners of shards to waiting callers. Best effort: a caller that gets none repeats
  * its command. Thread-safe.
  */
 public final class Acknowledgments {

@@ -5,8 +5,8 @@ import dev.dispatch.engine.instances.Instances;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The loop that saves the rosters of this instance, as calls and turns see it. No method blocks, and any thread may
- * call them.
+ * The loop that saves the shards of this instance, as calls and turns see it. No method blocks, and any thread may call
+ * them.
  */
 public interface Committer {
 
@@ -22,15 +22,15 @@ public interface Committer {
     /** Whether the store has not answered for so long that a call with {@code prefer-stored} goes on without it. */
     boolean isSilent();
 
-    /** Says that rosters of this instance wait in the store until the heaps have room; null if none does. */
+    /** Says that shards of this instance wait in the store until the heaps have room; null if none does. */
     @Nullable
     String heapShortage();
 
-    /** The number of the last mark that this instance has saved for a roster; 0 before the first. */
-    long savedNumber(String kind, int roster);
+    /** The number of the last version that this instance has saved for a shard; 0 before the first. */
+    long savedNumber(String kind, int shard);
 
-    /** Adds a roster to the next commit, and wakes the loop. */
-    void requestSave(String kind, int roster);
+    /** Adds a shard to the next commit, and wakes the loop. */
+    void requestSave(String kind, int shard);
 
     /** Null while the member has none. */
     static @Nullable Committer of(HazelcastInstance member) {

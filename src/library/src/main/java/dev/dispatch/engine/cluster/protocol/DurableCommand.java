@@ -8,7 +8,7 @@ import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.member.transport.BackupPolicy;
 import dev.dispatch.engine.member.transport.Deferrable;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.settings.DispatchProperties.Acknowledge;
 import java.util.Map.Entry;
 import java.util.Objects;
@@ -16,11 +16,11 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One copy of a caller's command for a stored roster. The owner decides whether it runs, and the backups replay only
+ * One copy of a caller's command for a stored shard. The owner decides whether it runs, and the backups replay only
  * what has run.
  */
 public final class DurableCommand
-        implements EntryProcessor<Integer, WorkerRoster, DurableCommand.Reply>,
+        implements EntryProcessor<Integer, Shard, DurableCommand.Reply>,
                 HazelcastInstanceAware,
                 Deferrable,
                 BackupPolicy {
@@ -28,18 +28,18 @@ public final class DurableCommand
     private static final long serialVersionUID = 1;
 
     /**
-     * What the caller sends. A roster forgets the ids of commands when it is loaded again, and also after some time. It
+     * What the caller sends. A shard forgets the ids of commands when it is loaded again, and also after some time. It
      * could not deduplicate a copy that arrives after that, so it refuses a copy with another load or an expired
      * deadline.
      *
-     * @param load the {@linkplain SaveLog#loadId load} that the roster must come from
+     * @param load the {@linkplain SaveLog#loadId load} that the shard must come from
      * @param deadline in the time of the cluster
      * @param since see {@link Permit#since}
      * @param caller the process that gets an {@link Acknowledgment} with the {@code ticket}
      */
     public record Request(
             String kind,
-            RosterCommand<?> command,
+            ShardCommand<?> command,
             Acknowledge acknowledge,
             long load,
             long deadline,
@@ -49,12 +49,12 @@ public final class DurableCommand
 
     /** What the owner has done with a copy. */
     public enum Status {
-        /** Has not run: the owner may not act, or has yet to load or compare the roster. */
+        /** Has not run: the owner may not act, or has yet to load or compare the shard. */
         NOT_READY,
-        /** Has not run: the roster comes from another load. */
+        /** Has not run: the shard comes from another load. */
         OTHER_LOAD,
         /**
-         * Has not run: the deadline has passed, the roster does not fit into the heap, or the store is away and the
+         * Has not run: the deadline has passed, the shard does not fit into the heap, or the store is away and the
          * caller insists on it.
          */
         REFUSED,
@@ -69,8 +69,8 @@ public final class DurableCommand
     /**
      * What the owner answers.
      *
-     * @param answer of the command, if it has run; see {@link RosterCommand#answers}
-     * @param load of the roster, if that is not the expected one
+     * @param answer of the command, if it has run; see {@link ShardCommand#answers}
+     * @param load of the shard, if that is not the expected one
      * @param reason of a refusal; else empty
      */
     public record Reply(Status status, int answer, long load, String reason) {}
@@ -78,7 +78,7 @@ public final class DurableCommand
     private final transient Request request;
     private transient volatile @Nullable Committer committer;
     private transient volatile @Nullable OwnerClocks clocks;
-    private transient volatile @Nullable RosterCommand<?> backupCommand;
+    private transient volatile @Nullable ShardCommand<?> backupCommand;
     private transient volatile boolean awaitsSave;
     private transient volatile boolean isDeferred;
 
@@ -94,7 +94,7 @@ public final class DurableCommand
     public void setHazelcastInstance(HazelcastInstance member) {
         committer = Committer.of(member);
         clocks = OwnerClocks.of(member);
-        isDeferred = false; // the same object is sent again if its roster has migrated meanwhile
+        isDeferred = false; // the same object is sent again if its shard has migrated meanwhile
     }
 
     /** A command that waits for a save runs together with the checkpoint of that save. */
@@ -111,50 +111,50 @@ public final class DurableCommand
     }
 
     @Override
-    public void requestSuccessor(int roster) {
+    public void requestSuccessor(int shard) {
         isDeferred = true;
-        Objects.requireNonNull(committer).requestSave(request.kind(), roster);
+        Objects.requireNonNull(committer).requestSave(request.kind(), shard);
     }
 
     @Override
-    public Reply process(Entry<Integer, @Nullable WorkerRoster> entry) {
+    public Reply process(Entry<Integer, @Nullable Shard> entry) {
         Committer owner = committer;
         String shortage = owner != null && entry.getValue() == null ? owner.heapShortage() : null;
         if (shortage != null) {
             return new Reply(Status.REFUSED, 0, 0, shortage);
         }
-        WorkerRoster roster = entry.getValue();
+        Shard shard = entry.getValue();
         if (owner == null
-                || roster == null
-                || !isReady(roster, owner.instances().gate().permit())
+                || shard == null
+                || !isReady(shard, owner.instances().gate().permit())
                 || mayMissLastSave(owner.instances())) {
             return new Reply(Status.NOT_READY, 0, 0, "");
         }
-        if (roster.saveLog().loadId() != request.load()) {
-            return new Reply(Status.OTHER_LOAD, 0, roster.saveLog().loadId(), "");
+        if (shard.saveLog().loadId() != request.load()) {
+            return new Reply(Status.OTHER_LOAD, 0, shard.saveLog().loadId(), "");
         }
-        RosterCommand.Timed<?> command = Objects.requireNonNull(clocks).stamp(request.command());
+        ShardCommand.Timed<?> command = Objects.requireNonNull(clocks).stamp(request.command());
         if (command.clusterTime() > request.deadline()) {
             return new Reply(Status.REFUSED, 0, 0, "The call has arrived too late");
         }
         if (request.acknowledge() == Acknowledge.MEMORY) {
-            return ran(Status.REPLICATED, execute(command, roster));
+            return ran(Status.REPLICATED, execute(command, shard));
         }
         String outage = owner.outage();
         if (outage != null && request.acknowledge() == Acknowledge.STORED) {
             return new Reply(Status.REFUSED, 0, 0, outage);
         }
         if (outage != null || skipsSilentStore(owner)) {
-            return ran(Status.NOT_DURABLE, execute(command, roster));
+            return ran(Status.NOT_DURABLE, execute(command, shard));
         }
         if (!request.command().awaitsStore()) {
-            return ran(Status.REPLICATED, execute(command, roster));
+            return ran(Status.REPLICATED, execute(command, shard));
         }
-        int answer = execute(new RosterCommand.Awaited<>(command), roster);
+        int answer = execute(new ShardCommand.Awaited<>(command), shard);
         if (isConflict(request.command(), answer)) {
             return ran(Status.REPLICATED, answer);
         }
-        roster.saveLog().addWaitingCaller(request.caller(), request.ticket(), request.command()::affectedNames);
+        shard.saveLog().addWaitingCaller(request.caller(), request.ticket(), request.command()::affectedNames);
         if (!isDeferred) {
             owner.requestSave(request.kind(), entry.getKey());
         }
@@ -171,25 +171,25 @@ public final class DurableCommand
     }
 
     /**
-     * The roster must have been compared since the last loss of an instance. The caller may know of that loss before
-     * the owner does.
+     * The shard must have been compared since the last loss of an instance. The caller may know of that loss before the
+     * owner does.
      */
-    private boolean isReady(WorkerRoster roster, Permit permit) {
-        return permit.isGranted() && roster.isComparedIn(Math.max(permit.since(), request.since()));
+    private boolean isReady(Shard shard, Permit permit) {
+        return permit.isGranted() && shard.isComparedIn(Math.max(permit.since(), request.since()));
     }
 
-    /** Any other caller takes over the rosters of a leaving owner, or covers them with its own last save. */
+    /** Any other caller takes over the shards of a leaving owner, or covers them with its own last save. */
     private boolean mayMissLastSave(Instances instances) {
         return instances.self().state() == Instance.State.LEAVING && instances.isCallerOnly(request.caller());
     }
 
-    private <A> int execute(RosterCommand<A> command, WorkerRoster roster) {
-        A answer = command.run(roster);
+    private <A> int execute(ShardCommand<A> command, Shard shard) {
+        A answer = command.run(shard);
         backupCommand = command.forBackups(answer);
         return command.answers().encode(answer);
     }
 
-    private static <A> boolean isConflict(RosterCommand<A> command, int answer) {
+    private static <A> boolean isConflict(ShardCommand<A> command, int answer) {
         return command.isConflict(command.answers().decode(answer));
     }
 
@@ -200,14 +200,14 @@ public final class DurableCommand
     /** Hazelcast asks after {@link #process}. */
     @Override
     @SuppressWarnings("unchecked") // nobody reads the answer of a backup
-    public @Nullable EntryProcessor<Integer, WorkerRoster, Reply> getBackupProcessor() {
-        return (EntryProcessor<Integer, WorkerRoster, Reply>) (Object) backupCommand;
+    public @Nullable EntryProcessor<Integer, Shard, Reply> getBackupProcessor() {
+        return (EntryProcessor<Integer, Shard, Reply>) (Object) backupCommand;
     }
 
     /**
      * A command that waits for a save does not wait for the backups too, because the store keeps the change. If a
-     * backup misses the change and later becomes the owner, its mark differs from the stored mark, so the roster is
-     * loaded again.
+     * backup misses the change and later becomes the owner, its version differs from the stored version, so the shard
+     * is loaded again.
      */
     @Override
     public boolean awaitsBackups() {

@@ -4,13 +4,13 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.core.ReadOnly;
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import java.util.Map.Entry;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the {@link Committer#heapShortage} of the owner if the roster is missing; else null. */
+/** Answers the {@link Committer#heapShortage} of the owner if the shard is missing; else null. */
 public final class FindHeapShortage
-        implements EntryProcessor<Integer, WorkerRoster, @Nullable String>, ReadOnly, HazelcastInstanceAware {
+        implements EntryProcessor<Integer, Shard, @Nullable String>, ReadOnly, HazelcastInstanceAware {
 
     private static final long serialVersionUID = 1;
 
@@ -22,7 +22,7 @@ public final class FindHeapShortage
     }
 
     @Override
-    public @Nullable String process(Entry<Integer, @Nullable WorkerRoster> entry) {
+    public @Nullable String process(Entry<Integer, @Nullable Shard> entry) {
         Committer owner = committer;
         return owner != null && entry.getValue() == null ? owner.heapShortage() : null;
     }

@@ -2,8 +2,8 @@ package dev.dispatch.engine.cluster.protocol;
 
 import dev.dispatch.engine.cluster.protocol.UpdateCommand.UpdateWorker;
 import dev.dispatch.engine.model.CommandHandler;
-import dev.dispatch.engine.model.RosterMail;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
+import dev.dispatch.engine.model.ShardMail;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.query.NameFilter;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The commands and the query that carry {@linkplain FollowUp follow-ups} to their targets without a store, in the order
  * of their use.
  */
-public sealed interface FollowUpCommand extends RosterCommand<Integer> {
+public sealed interface FollowUpCommand extends ShardCommand<Integer> {
     @Override
     default AnswerCodec<Integer> answers() {
         return AnswerCodec.COUNT;
@@ -57,11 +57,11 @@ public sealed interface FollowUpCommand extends RosterCommand<Integer> {
     record Batches(List<Batch> all, List<Message> unchecked, List<Message> awaitingSuccessor) {}
 
     /** Asks the source for one batch for each target, and for the first messages whose keys the store must check. */
-    record Find() implements RosterQuery<Batches> {
+    record Find() implements ShardQuery<Batches> {
 
         @Override
-        public Batches run(WorkerRoster roster) {
-            RosterMail mail = roster.mail();
+        public Batches run(Shard shard) {
+            ShardMail mail = shard.mail();
             FollowUps queue = mail.followUps();
             return new Batches(
                     queue.firstOfEachTarget(Batch.MAX_SIZE)
@@ -90,10 +90,10 @@ public sealed interface FollowUpCommand extends RosterCommand<Integer> {
         }
 
         @Override
-        public Integer run(WorkerRoster roster) {
+        public Integer run(Shard shard) {
             int missing = 0;
             for (int i = 0; i < createdAt.length; i++) {
-                FollowUp present = roster.mail().followUps().find(ids.get(i));
+                FollowUp present = shard.mail().followUps().find(ids.get(i));
                 // Another attempt of the turn gives its follow-ups the same ids, but other times
                 missing += present != null && present.row().createdAt() == createdAt[i] ? 0 : 1;
             }
@@ -116,53 +116,53 @@ public sealed interface FollowUpCommand extends RosterCommand<Integer> {
         }
 
         @Override
-        public Integer run(WorkerRoster roster) {
+        public Integer run(Shard shard) {
             int done = 0;
             for (FollowUp followUp : followUps) {
                 // After the receipt is forgotten, the processed command still stops a late copy
-                FollowUps target = roster.mail().followUps();
+                FollowUps target = shard.mail().followUps();
                 boolean isNew = !target.hasReceipt(followUp)
-                        && roster.processedCommands().answerTo(followUp.id()) == null;
-                if (isNew && !tryOn(roster, followUp)) {
+                        && shard.processedCommands().answerTo(followUp.id()) == null;
+                if (isNew && !tryOn(shard, followUp)) {
                     break;
                 }
-                roster.processedCommands().record(followUp.id(), 1);
+                shard.processedCommands().record(followUp.id(), 1);
                 target.addReceipt(followUp, now);
                 done++;
             }
             return done;
         }
 
-        private boolean tryOn(WorkerRoster roster, FollowUp followUp) {
+        private boolean tryOn(Shard shard, FollowUp followUp) {
             OutboxRow row = followUp.row();
             Selection target = Selection.of(row.name());
             switch (row.operation()) {
                 case SEND -> {
-                    return roster.mail()
+                    return shard.mail()
                             .forward(Objects.requireNonNull(row.message()), row.worker(), KeyCheck.NONE, limit, now);
                 }
                 case PUT -> {
-                    if (roster.find(row.name()) != null) {
-                        return replacement != null && !replacement.isConflict(replacement.run(roster));
+                    if (shard.find(row.name()) != null) {
+                        return replacement != null && !replacement.isConflict(replacement.run(shard));
                     }
-                    enlist(roster, followUp);
+                    enlist(shard, followUp);
                 }
-                case ENLIST -> enlist(roster, followUp);
+                case ENLIST -> enlist(shard, followUp);
                 case RUN, PAUSE, RESUME ->
-                    roster.commands()
+                    shard.commands()
                             .control(
                                     followUp.id(),
                                     target,
                                     CommandHandler.Control.valueOf(
                                             row.operation().name()),
                                     now);
-                case TERMINATE -> roster.terminate(followUp.id(), target, now);
+                case TERMINATE -> shard.terminate(followUp.id(), target, now);
             }
             return true;
         }
 
-        private void enlist(WorkerRoster roster, FollowUp followUp) {
-            roster.commands()
+        private void enlist(Shard shard, FollowUp followUp) {
+            shard.commands()
                     .enlist(
                             followUp.id(),
                             NewWorkers.of(List.of(
@@ -172,7 +172,7 @@ public sealed interface FollowUpCommand extends RosterCommand<Integer> {
 
         /** A backup that has missed a change must still apply just what the owner has applied. */
         @Override
-        public RosterCommand<?> forBackups(Integer done) {
+        public ShardCommand<?> forBackups(Integer done) {
             return done == 0 && replacement != null
                     ? replacement.forBackups(CommandHandler.UpdateResult.OUTDATED)
                     : new Apply(List.copyOf(followUps.subList(0, done)), replacement, Integer.MAX_VALUE, now);
@@ -180,10 +180,10 @@ public sealed interface FollowUpCommand extends RosterCommand<Integer> {
     }
 
     /** Asks a source for the names and ids of its follow-ups for workers that are being erased. */
-    record FindFor(String kind, NameFilter names) implements RosterQuery<Forget> {
+    record FindFor(String kind, NameFilter names) implements ShardQuery<Forget> {
         @Override
-        public Forget run(WorkerRoster roster) {
-            return Forget.of(roster.mail().followUps().allFor(kind, names));
+        public Forget run(Shard shard) {
+            return Forget.of(shard.mail().followUps().allFor(kind, names));
         }
     }
 
@@ -191,8 +191,8 @@ public sealed interface FollowUpCommand extends RosterCommand<Integer> {
     record Confirm(List<UUID> ids) implements FollowUpCommand {
 
         @Override
-        public Integer run(WorkerRoster roster) {
-            ids.forEach(roster.mail().followUps()::remove);
+        public Integer run(Shard shard) {
+            ids.forEach(shard.mail().followUps()::remove);
             return ids.size();
         }
     }
@@ -207,9 +207,9 @@ public sealed interface FollowUpCommand extends RosterCommand<Integer> {
         }
 
         @Override
-        public Integer run(WorkerRoster roster) {
+        public Integer run(Shard shard) {
             for (int i = 0; i < ids.size(); i++) {
-                roster.mail().followUps().removeReceipt(names.get(i), ids.get(i));
+                shard.mail().followUps().removeReceipt(names.get(i), ids.get(i));
             }
             return ids.size();
         }

@@ -20,7 +20,7 @@ import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Finds one value in the JSON of a state. A roster runs no code of the application, so the caller of a query describes
+ * Finds one value in the JSON of a state. A shard runs no code of the application, so the caller of a query describes
  * the field by this record.
  *
  * @param path the objects that lead to the field, and then the field itself

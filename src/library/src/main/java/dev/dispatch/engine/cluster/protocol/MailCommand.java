@@ -1,6 +1,6 @@
 package dev.dispatch.engine.cluster.protocol;
 
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.query.MessageSelection;
 import dev.dispatch.engine.model.roster.AnswerCodec;
@@ -10,7 +10,7 @@ import java.util.UUID;
 import java.util.function.Predicate;
 
 /** An operator's change of messages. It answers how many it has changed, and is idempotent for each command id. */
-public sealed interface MailCommand extends RosterCommand<Integer> {
+public sealed interface MailCommand extends ShardCommand<Integer> {
     @Override
     default AnswerCodec<Integer> answers() {
         return AnswerCodec.COUNT;
@@ -24,9 +24,9 @@ public sealed interface MailCommand extends RosterCommand<Integer> {
         }
 
         @Override
-        public Integer run(WorkerRoster roster) {
-            return roster.processedCommands()
-                    .once(command, () -> roster.mailOperations().retry(messages, initial, limit, now));
+        public Integer run(Shard shard) {
+            return shard.processedCommands()
+                    .once(command, () -> shard.mailOperations().retry(messages, initial, limit, now));
         }
 
         @Override
@@ -42,9 +42,9 @@ public sealed interface MailCommand extends RosterCommand<Integer> {
         }
 
         @Override
-        public Integer run(WorkerRoster roster) {
-            return roster.processedCommands()
-                    .once(command, () -> roster.mailOperations().discard(selection, now));
+        public Integer run(Shard shard) {
+            return shard.processedCommands()
+                    .once(command, () -> shard.mailOperations().discard(selection, now));
         }
 
         @Override

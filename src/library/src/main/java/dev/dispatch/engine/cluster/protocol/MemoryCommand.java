@@ -3,27 +3,26 @@ package dev.dispatch.engine.cluster.protocol;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One copy of a caller's command for a roster without a store. As in a {@link DurableCommand}, the owner decides what
- * the backups run, and answers in the code of {@link RosterCommand#answers}.
+ * One copy of a caller's command for a shard without a store. As in a {@link DurableCommand}, the owner decides what
+ * the backups run, and answers in the code of {@link ShardCommand#answers}.
  */
-public final class MemoryCommand
-        implements EntryProcessor<Integer, WorkerRoster, @Nullable Integer>, HazelcastInstanceAware {
+public final class MemoryCommand implements EntryProcessor<Integer, Shard, @Nullable Integer>, HazelcastInstanceAware {
     private static final long serialVersionUID = 1;
 
-    private final transient RosterCommand<?> command;
+    private final transient ShardCommand<?> command;
     private transient volatile @Nullable OwnerClocks clocks;
-    private transient volatile @Nullable RosterCommand<?> backupCommand;
+    private transient volatile @Nullable ShardCommand<?> backupCommand;
 
-    public MemoryCommand(RosterCommand<?> command) {
+    public MemoryCommand(ShardCommand<?> command) {
         this.command = command;
     }
 
-    public RosterCommand<?> command() {
+    public ShardCommand<?> command() {
         return command;
     }
 
@@ -33,22 +32,22 @@ public final class MemoryCommand
     }
 
     @Override
-    public @Nullable Integer process(Map.Entry<Integer, @Nullable WorkerRoster> entry) {
+    public @Nullable Integer process(Map.Entry<Integer, @Nullable Shard> entry) {
         OwnerClocks owner = clocks;
-        WorkerRoster roster = entry.getValue();
+        Shard shard = entry.getValue();
         backupCommand = null;
-        return owner == null || roster == null ? null : execute(owner.stamp(command), roster);
+        return owner == null || shard == null ? null : execute(owner.stamp(command), shard);
     }
 
-    private <A> int execute(RosterCommand<A> timed, WorkerRoster roster) {
-        A answer = timed.run(roster);
+    private <A> int execute(ShardCommand<A> timed, Shard shard) {
+        A answer = timed.run(shard);
         backupCommand = timed.forBackups(answer);
         return timed.answers().encode(answer);
     }
 
     @Override
     @SuppressWarnings("unchecked") // nobody reads the answer of a backup
-    public @Nullable EntryProcessor<Integer, WorkerRoster, @Nullable Integer> getBackupProcessor() {
-        return (EntryProcessor<Integer, WorkerRoster, @Nullable Integer>) (Object) backupCommand;
+    public @Nullable EntryProcessor<Integer, Shard, @Nullable Integer> getBackupProcessor() {
+        return (EntryProcessor<Integer, Shard, @Nullable Integer>) (Object) backupCommand;
     }
 }

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.cluster.protocol;
 
-import dev.dispatch.engine.model.RosterMail;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
+import dev.dispatch.engine.model.ShardMail;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The further steps of a message on its way. Each answers whether it has taken effect. */
-public sealed interface MessageCommand extends RosterCommand<Boolean> {
+public sealed interface MessageCommand extends ShardCommand<Boolean> {
     @Override
     default AnswerCodec<Boolean> answers() {
         return AnswerCodec.FLAG;
@@ -24,7 +24,7 @@ public sealed interface MessageCommand extends RosterCommand<Boolean> {
 
     /**
      * Sends a message that has no outbox to wait in, so it may exceed the limit of the mailbox; see
-     * {@link RosterMail#forward}.
+     * {@link ShardMail#forward}.
      */
     record Forward(Message message, @Nullable NewWorker initial, KeyCheck key, long now) implements MessageCommand {
         @Override
@@ -33,12 +33,12 @@ public sealed interface MessageCommand extends RosterCommand<Boolean> {
         }
 
         @Override
-        public Boolean run(WorkerRoster roster) {
-            return roster.processedCommands()
+        public Boolean run(Shard shard) {
+            return shard.processedCommands()
                     .once(
                             message.id(),
                             answers(),
-                            () -> roster.mail().forward(message, initial, key, Integer.MAX_VALUE, now));
+                            () -> shard.mail().forward(message, initial, key, Integer.MAX_VALUE, now));
         }
 
         @Override
@@ -47,7 +47,7 @@ public sealed interface MessageCommand extends RosterCommand<Boolean> {
         }
     }
 
-    /** Brings one check for each of these messages; see {@link RosterMail#settle}. */
+    /** Brings one check for each of these messages; see {@link ShardMail#settle}. */
     record Settle(List<UUID> messages, List<KeyCheck> keys, long now) implements MessageCommand {
         @Override
         public Settle at(long ownerTime) {
@@ -55,16 +55,16 @@ public sealed interface MessageCommand extends RosterCommand<Boolean> {
         }
 
         @Override
-        public Boolean run(WorkerRoster roster) {
+        public Boolean run(Shard shard) {
             for (int i = 0; i < messages.size(); i++) {
-                roster.mail().settle(messages.get(i), keys.get(i), now);
+                shard.mail().settle(messages.get(i), keys.get(i), now);
             }
             return true;
         }
     }
 
     /**
-     * Brings the check of a message that waits for the successor of its finished worker; see {@link RosterMail#passOn}.
+     * Brings the check of a message that waits for the successor of its finished worker; see {@link ShardMail#passOn}.
      */
     record PassOn(Message checked, KeyCheck key, @Nullable NewWorker successor, long now) implements MessageCommand {
         @Override
@@ -73,19 +73,19 @@ public sealed interface MessageCommand extends RosterCommand<Boolean> {
         }
 
         @Override
-        public Boolean run(WorkerRoster roster) {
-            roster.mail().passOn(checked, key, successor, now);
+        public Boolean run(Shard shard) {
+            shard.mail().passOn(checked, key, successor, now);
             return true;
         }
     }
 
-    /** See {@link RosterMail#claim}. */
+    /** See {@link ShardMail#claim}. */
     record ClaimReply(UUID command, String name, UUID message, long token, long now) implements MessageCommand {
 
         @Override
-        public Boolean run(WorkerRoster roster) {
-            return roster.processedCommands()
-                    .once(command, answers(), () -> roster.mail().claim(message, token));
+        public Boolean run(Shard shard) {
+            return shard.processedCommands()
+                    .once(command, answers(), () -> shard.mail().claim(message, token));
         }
 
         @Override
@@ -95,24 +95,24 @@ public sealed interface MessageCommand extends RosterCommand<Boolean> {
     }
 
     /**
-     * If there is no reply and the message does not wait either, then the roster has lost track of the call.
+     * If there is no reply and the message does not wait either, then the shard has lost track of the call.
      *
      * @param isPaused whether the worker is paused, and handles no message
      */
     record CallProgress(@Nullable Reply reply, boolean isWaiting, boolean isPaused) {}
 
-    record FindReply(String name, UUID message) implements RosterQuery<CallProgress> {
+    record FindReply(String name, UUID message) implements ShardQuery<CallProgress> {
 
         @Override
-        public CallProgress run(WorkerRoster roster) {
+        public CallProgress run(Shard shard) {
             boolean isWaiting = Stream.concat(
-                            roster.mailOperations().mailbox(name).stream().map(Envelope::message),
-                            roster.mail().unchecked())
+                            shard.mailOperations().mailbox(name).stream().map(Envelope::message),
+                            shard.mail().unchecked())
                     .anyMatch(each -> each.id().equals(message) && each.caller() != null);
-            WorkerSnapshot worker = roster.find(name);
+            WorkerSnapshot worker = shard.find(name);
             boolean isPaused =
                     worker != null && worker.entry().paused() && !worker.entry().isReceiving();
-            return new CallProgress(roster.mail().findReply(message), isWaiting, isPaused);
+            return new CallProgress(shard.mail().findReply(message), isWaiting, isPaused);
         }
     }
 }

@@ -5,8 +5,8 @@ import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clocks of the instance that runs a command. No roster uses the wall clock of a caller, except for the deadlines
- * of turns.
+ * The clocks of the instance that runs a command. No shard uses the wall clock of a caller, except for the deadlines of
+ * turns.
  */
 public record OwnerClocks(InstantSource wall, InstantSource cluster) {
     /** The key of the clocks in the user context of their member. */
@@ -23,8 +23,8 @@ public record OwnerClocks(InstantSource wall, InstantSource cluster) {
     }
 
     /** Gives a command the present times, so that the backups replay it alike. */
-    <A> RosterCommand.Timed<A> stamp(RosterCommand<A> command) {
+    <A> ShardCommand.Timed<A> stamp(ShardCommand<A> command) {
         long now = wall.millis();
-        return new RosterCommand.Timed<>(command.at(now), now, cluster.millis());
+        return new ShardCommand.Timed<>(command.at(now), now, cluster.millis());
     }
 }

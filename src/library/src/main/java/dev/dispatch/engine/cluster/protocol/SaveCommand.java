@@ -4,33 +4,33 @@ import com.hazelcast.core.ReadOnly;
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.member.transport.BackupPolicy;
 import dev.dispatch.engine.model.SaveLog;
-import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.value.RejectedWorker;
-import dev.dispatch.engine.model.value.RosterBytes;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.ShardBytes;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
+import dev.dispatch.engine.model.value.ShardVersion;
 import java.util.List;
 import java.util.Map.Entry;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A step of a save. Unlike a {@link RosterOperation}, it also runs on a roster whose load the store has yet to confirm.
+ * A step of a save. Unlike a {@link ShardOperation}, it also runs on a shard whose load the store has yet to confirm.
  */
-public interface SaveCommand<R> extends EntryProcessor<Integer, WorkerRoster, @Nullable R> {
+public interface SaveCommand<R> extends EntryProcessor<Integer, Shard, @Nullable R> {
 
     @Nullable
-    R run(WorkerRoster roster);
+    R run(Shard shard);
 
-    /** Answers null if the roster does not exist. */
+    /** Answers null if the shard does not exist. */
     @Override
-    default @Nullable R process(Entry<Integer, @Nullable WorkerRoster> entry) {
-        WorkerRoster roster = entry.getValue();
-        return roster != null ? run(roster) : null;
+    default @Nullable R process(Entry<Integer, @Nullable Shard> entry) {
+        Shard shard = entry.getValue();
+        return shard != null ? run(shard) : null;
     }
 
     /**
-     * Asks for the summary of a roster.
+     * Asks for the summary of a shard.
      *
      * @param cache see {@link SaveLog#cacheWhileSaved}. It does not travel to another process
      */
@@ -41,51 +41,51 @@ public interface SaveCommand<R> extends EntryProcessor<Integer, WorkerRoster, @N
         }
 
         @Override
-        public SaveLog.Summary run(WorkerRoster roster) {
-            SaveLog.Summary summary = roster.summary();
+        public SaveLog.Summary run(Shard shard) {
+            SaveLog.Summary summary = shard.summary();
             if (cache != null) {
-                roster.saveLog().cacheWhileSaved(summary, cache);
+                shard.saveLog().cacheWhileSaved(summary, cache);
             }
             return summary;
         }
     }
 
-    record MeasureHeap() implements SaveCommand<RosterBytes>, ReadOnly {
+    record MeasureHeap() implements SaveCommand<ShardBytes>, ReadOnly {
         @Override
-        public RosterBytes run(WorkerRoster roster) {
-            return roster.bytes();
+        public ShardBytes run(Shard shard) {
+            return shard.bytes();
         }
     }
 
-    /** Begins a save. The backups replay this command, so the answer has a mark that they have confirmed. */
-    record TakeCheckpoint(List<RejectedWorker> rejections) implements SaveCommand<RosterCheckpoint> {
+    /** Begins a save. The backups replay this command, so the answer has a version that they have confirmed. */
+    record TakeCheckpoint(List<RejectedWorker> rejections) implements SaveCommand<ShardCheckpoint> {
         @Override
-        public @Nullable RosterCheckpoint run(WorkerRoster roster) {
-            roster.saveLog().reject(rejections);
-            return roster.checkpoint();
+        public @Nullable ShardCheckpoint run(Shard shard) {
+            shard.saveLog().reject(rejections);
+            return shard.checkpoint();
         }
 
         @Override
-        public EntryProcessor<Integer, WorkerRoster, @Nullable RosterCheckpoint> getBackupProcessor() {
+        public EntryProcessor<Integer, Shard, @Nullable ShardCheckpoint> getBackupProcessor() {
             return new RecordCheckpoint(rejections);
         }
     }
 
-    /** A {@link TakeCheckpoint} at a backup, which needs the mark but not the workers. */
-    record RecordCheckpoint(List<RejectedWorker> rejections) implements SaveCommand<RosterCheckpoint> {
+    /** A {@link TakeCheckpoint} at a backup, which needs the version but not the workers. */
+    record RecordCheckpoint(List<RejectedWorker> rejections) implements SaveCommand<ShardCheckpoint> {
         @Override
-        public @Nullable RosterCheckpoint run(WorkerRoster roster) {
-            roster.saveLog().reject(rejections);
-            roster.saveLog().recordCheckpoint();
+        public @Nullable ShardCheckpoint run(Shard shard) {
+            shard.saveLog().reject(rejections);
+            shard.saveLog().recordCheckpoint();
             return null;
         }
     }
 
-    /** See {@link WorkerRoster#compare}. */
-    record Compare(Mark known, Mark found, long epoch) implements SaveCommand<Compared>, BackupPolicy {
+    /** See {@link Shard#compare}. */
+    record Compare(ShardVersion known, ShardVersion found, long epoch) implements SaveCommand<Compared>, BackupPolicy {
         @Override
-        public Compared run(WorkerRoster roster) {
-            return new Compared(roster.compare(known, found, epoch));
+        public Compared run(Shard shard) {
+            return new Compared(shard.compare(known, found, epoch));
         }
 
         /** A backup is compared again before it takes over. */
@@ -100,17 +100,17 @@ public interface SaveCommand<R> extends EntryProcessor<Integer, WorkerRoster, @N
     /** Queues the results that were left to a later save, because their workers take turns often. */
     record QueueDeferredChanges() implements SaveCommand<SaveLog.Summary> {
         @Override
-        public SaveLog.Summary run(WorkerRoster roster) {
-            roster.queueDeferredChanges();
-            return roster.summary();
+        public SaveLog.Summary run(Shard shard) {
+            shard.queueDeferredChanges();
+            return shard.summary();
         }
     }
 
-    /** Makes the next save write all workers of the roster. */
+    /** Makes the next save write all workers of the shard. */
     record RequireFullSave() implements SaveCommand<Boolean> {
         @Override
-        public Boolean run(WorkerRoster roster) {
-            roster.saveLog().requireFullSave();
+        public Boolean run(Shard shard) {
+            shard.saveLog().requireFullSave();
             return true;
         }
     }
@@ -118,19 +118,19 @@ public interface SaveCommand<R> extends EntryProcessor<Integer, WorkerRoster, @N
     /** Queues workers again whose rows the store has refused. */
     record RetryRejected() implements SaveCommand<Boolean> {
         @Override
-        public Boolean run(WorkerRoster roster) {
-            roster.retryRejected();
+        public Boolean run(Shard shard) {
+            shard.retryRejected();
             return true;
         }
     }
 
-    /** Removes a roster, so that it is loaded again. A late copy of this command leaves a later load alone. */
-    record Unload(long load) implements EntryProcessor<Integer, WorkerRoster, Boolean> {
+    /** Removes a shard, so that it is loaded again. A late copy of this command leaves a later load alone. */
+    record Unload(long load) implements EntryProcessor<Integer, Shard, Boolean> {
         @Override
-        public Boolean process(Entry<Integer, @Nullable WorkerRoster> entry) {
-            WorkerRoster roster = entry.getValue();
-            if (roster != null && roster.saveLog().loadId() == load) {
-                roster.discard();
+        public Boolean process(Entry<Integer, @Nullable Shard> entry) {
+            Shard shard = entry.getValue();
+            if (shard != null && shard.saveLog().loadId() == load) {
+                shard.discard();
                 entry.setValue(null);
             }
             return true;

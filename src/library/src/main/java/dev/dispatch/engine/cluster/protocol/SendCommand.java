@@ -1,8 +1,8 @@
 package dev.dispatch.engine.cluster.protocol;
 
-import dev.dispatch.engine.model.RosterMail;
-import dev.dispatch.engine.model.RosterMail.SendResult;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
+import dev.dispatch.engine.model.ShardMail;
+import dev.dispatch.engine.model.ShardMail.SendResult;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.roster.AnswerCodec;
@@ -12,13 +12,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The message of a {@code send} or a {@code call}, and its replays. */
-public sealed interface SendCommand extends RosterCommand<SendResult> {
+public sealed interface SendCommand extends ShardCommand<SendResult> {
     @Override
     default AnswerCodec<SendResult> answers() {
         return SendResult.CODEC;
     }
 
-    /** See {@link RosterMail#send}. A refusal is remembered too, so a late copy cannot overturn it. */
+    /** See {@link ShardMail#send}. A refusal is remembered too, so a late copy cannot overturn it. */
     record Send(UUID command, Message message, @Nullable NewWorker initial, KeyCheck key, int limit, long now)
             implements SendCommand {
         @Override
@@ -27,9 +27,9 @@ public sealed interface SendCommand extends RosterCommand<SendResult> {
         }
 
         @Override
-        public SendResult run(WorkerRoster roster) {
-            return roster.processedCommands()
-                    .once(command, answers(), () -> roster.mail().send(message, initial, key, limit, now));
+        public SendResult run(Shard shard) {
+            return shard.processedCommands()
+                    .once(command, answers(), () -> shard.mail().send(message, initial, key, limit, now));
         }
 
         @Override
@@ -48,7 +48,7 @@ public sealed interface SendCommand extends RosterCommand<SendResult> {
         }
 
         @Override
-        public RosterCommand<?> forBackups(SendResult answer) {
+        public ShardCommand<?> forBackups(SendResult answer) {
             return isConflict(answer)
                     ? new Refuse(command, answer, now)
                     : new Accept(command, message, initial, key, now);
@@ -63,9 +63,9 @@ public sealed interface SendCommand extends RosterCommand<SendResult> {
             implements SendCommand {
 
         @Override
-        public SendResult run(WorkerRoster roster) {
-            return roster.processedCommands().once(command, answers(), () -> {
-                roster.mail().forward(message, initial, key, Integer.MAX_VALUE, now);
+        public SendResult run(Shard shard) {
+            return shard.processedCommands().once(command, answers(), () -> {
+                shard.mail().forward(message, initial, key, Integer.MAX_VALUE, now);
                 return SendResult.ACCEPTED;
             });
         }
@@ -77,8 +77,8 @@ public sealed interface SendCommand extends RosterCommand<SendResult> {
     record Refuse(UUID command, SendResult answer, long now) implements SendCommand {
 
         @Override
-        public SendResult run(WorkerRoster roster) {
-            return roster.processedCommands().once(command, answers(), () -> answer);
+        public SendResult run(Shard shard) {
+            return shard.processedCommands().once(command, answers(), () -> answer);
         }
     }
 }

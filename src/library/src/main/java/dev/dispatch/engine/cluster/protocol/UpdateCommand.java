@@ -2,7 +2,7 @@ package dev.dispatch.engine.cluster.protocol;
 
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.CommandHandler.UpdateResult;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.roster.AnswerCodec;
 import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.StateChange;
@@ -10,7 +10,7 @@ import java.util.UUID;
 import java.util.function.Predicate;
 
 /** The compare-and-set of a state, and its replay. */
-public sealed interface UpdateCommand extends RosterCommand<UpdateResult> {
+public sealed interface UpdateCommand extends ShardCommand<UpdateResult> {
     @Override
     default AnswerCodec<UpdateResult> answers() {
         return UpdateResult.CODEC;
@@ -34,8 +34,8 @@ public sealed interface UpdateCommand extends RosterCommand<UpdateResult> {
         }
 
         @Override
-        public UpdateResult run(WorkerRoster roster) {
-            return roster.commands().update(command, name, enlistedAt, revision, state, change, next, now);
+        public UpdateResult run(Shard shard) {
+            return shard.commands().update(command, name, enlistedAt, revision, state, change, next, now);
         }
 
         @Override
@@ -49,7 +49,7 @@ public sealed interface UpdateCommand extends RosterCommand<UpdateResult> {
         }
 
         @Override
-        public RosterCommand<?> forBackups(UpdateResult answer) {
+        public ShardCommand<?> forBackups(UpdateResult answer) {
             return isConflict(answer) ? new RefuseUpdate(command, name, enlistedAt, revision, now) : this;
         }
     }
@@ -61,8 +61,8 @@ public sealed interface UpdateCommand extends RosterCommand<UpdateResult> {
      */
     record RefuseUpdate(UUID command, String name, long enlistedAt, long revision, long now) implements UpdateCommand {
         @Override
-        public UpdateResult run(WorkerRoster roster) {
-            return roster.commands().refuseUpdate(command, name, enlistedAt, revision, now);
+        public UpdateResult run(Shard shard) {
+            return shard.commands().refuseUpdate(command, name, enlistedAt, revision, now);
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.cluster.protocol;
 
 import dev.dispatch.engine.model.CommandHandler;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.AnswerCodec;
 import dev.dispatch.engine.model.roster.ProcessedCommands;
@@ -13,7 +13,7 @@ import java.util.UUID;
 import java.util.function.Predicate;
 
 /** A change of many workers. It answers how many it has changed. */
-public sealed interface WorkerCommand extends RosterCommand<Integer> {
+public sealed interface WorkerCommand extends ShardCommand<Integer> {
     @Override
     default AnswerCodec<Integer> answers() {
         return AnswerCodec.COUNT;
@@ -23,8 +23,8 @@ public sealed interface WorkerCommand extends RosterCommand<Integer> {
     record EnlistWorkers(UUID command, NewWorkers workers, long now) implements WorkerCommand {
 
         @Override
-        public Integer run(WorkerRoster roster) {
-            return roster.commands().enlist(command, workers, now);
+        public Integer run(Shard shard) {
+            return shard.commands().enlist(command, workers, now);
         }
 
         @Override
@@ -39,9 +39,9 @@ public sealed interface WorkerCommand extends RosterCommand<Integer> {
     record EnlistPaused(UUID command, NewWorkers workers, long now) implements WorkerCommand {
 
         @Override
-        public Integer run(WorkerRoster roster) {
-            int enlisted = roster.commands().enlist(command, workers, now);
-            workers.forEach(worker -> roster.commands()
+        public Integer run(Shard shard) {
+            int enlisted = shard.commands().enlist(command, workers, now);
+            workers.forEach(worker -> shard.commands()
                     .control(ProcessedCommands.NO_ID, Selection.of(worker.name()), CommandHandler.Control.PAUSE, now));
             return enlisted;
         }
@@ -56,12 +56,12 @@ public sealed interface WorkerCommand extends RosterCommand<Integer> {
     record RescheduleWorkers(List<CommandHandler.NewDeadline> deadlines) implements WorkerCommand {
 
         @Override
-        public Integer run(WorkerRoster roster) {
-            return roster.commands().reschedule(deadlines);
+        public Integer run(Shard shard) {
+            return shard.commands().reschedule(deadlines);
         }
     }
 
-    /** Runs, pauses or resumes the selected workers of a roster, and answers how many there were. */
+    /** Runs, pauses or resumes the selected workers of a shard, and answers how many there were. */
     record ControlWorkers(UUID command, Selection selection, CommandHandler.Control steering, long now)
             implements WorkerCommand {
         @Override
@@ -70,8 +70,8 @@ public sealed interface WorkerCommand extends RosterCommand<Integer> {
         }
 
         @Override
-        public Integer run(WorkerRoster roster) {
-            return roster.commands().control(command, selection, steering, now);
+        public Integer run(Shard shard) {
+            return shard.commands().control(command, selection, steering, now);
         }
 
         @Override
@@ -80,7 +80,7 @@ public sealed interface WorkerCommand extends RosterCommand<Integer> {
         }
     }
 
-    /** Erases workers; see {@link WorkerRoster#erase}. */
+    /** Erases workers; see {@link Shard#erase}. */
     record EraseWorkers(UUID command, String kind, Selection listed, List<UUID> followUps, long now)
             implements WorkerCommand {
         @Override
@@ -89,8 +89,8 @@ public sealed interface WorkerCommand extends RosterCommand<Integer> {
         }
 
         @Override
-        public Integer run(WorkerRoster roster) {
-            return roster.erase(command, kind, listed, followUps, now);
+        public Integer run(Shard shard) {
+            return shard.erase(command, kind, listed, followUps, now);
         }
 
         @Override
@@ -104,7 +104,7 @@ public sealed interface WorkerCommand extends RosterCommand<Integer> {
         }
     }
 
-    /** Terminates the selected workers of a roster, and answers how many there were. */
+    /** Terminates the selected workers of a shard, and answers how many there were. */
     record Terminate(UUID command, Selection selection, long now) implements WorkerCommand {
         @Override
         public Terminate at(long ownerTime) {
@@ -112,8 +112,8 @@ public sealed interface WorkerCommand extends RosterCommand<Integer> {
         }
 
         @Override
-        public Integer run(WorkerRoster roster) {
-            return roster.terminate(command, selection, now);
+        public Integer run(Shard shard) {
+            return shard.terminate(command, selection, now);
         }
 
         @Override

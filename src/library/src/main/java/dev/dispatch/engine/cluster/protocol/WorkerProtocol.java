@@ -4,12 +4,12 @@ import static dev.dispatch.engine.member.RecordCodec.recordType;
 
 import dev.dispatch.engine.member.CompactType;
 import dev.dispatch.engine.model.CommandHandler;
-import dev.dispatch.engine.model.RosterSnapshot;
 import dev.dispatch.engine.model.SaveLog;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
+import dev.dispatch.engine.model.ShardSnapshot;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.history.History;
-import dev.dispatch.engine.model.history.RosterOverview;
+import dev.dispatch.engine.model.history.ShardOverview;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Erasure;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
@@ -29,23 +29,23 @@ import dev.dispatch.engine.model.query.SearchText;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.query.StateField;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.roster.Sender;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.Acknowledgment;
 import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.MailSnapshot;
 import dev.dispatch.engine.model.value.ManualRuns;
-import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.PendingEnlist;
+import dev.dispatch.engine.model.value.Poll;
 import dev.dispatch.engine.model.value.RejectedWorker;
-import dev.dispatch.engine.model.value.RosterBytes;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
-import dev.dispatch.engine.model.value.RosterCount;
+import dev.dispatch.engine.model.value.ShardBytes;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
+import dev.dispatch.engine.model.value.ShardCount;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
@@ -56,40 +56,40 @@ import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.List;
 import java.util.Objects;
 
-/** The Compact types of what is sent to the rosters of an application, and of the answers. */
+/** The Compact types of what is sent to the shards of an application, and of the answers. */
 public final class WorkerProtocol {
 
     public static List<CompactType<?>> types() {
-        var exchange = recordType("dispatch.exchange-turns", ExchangeTurns.class);
+        var poll = recordType("dispatch.poll-turns", PollTurns.class);
         var update = recordType("dispatch.update-worker", UpdateCommand.UpdateWorker.class);
         var request = recordType("dispatch.call", DurableCommand.Request.class);
         return List.of(
-                roster(),
+                shard(),
                 recordType("dispatch.tombstone-columns", Tombstones.Columns.class),
                 recordType("dispatch.sender", Sender.class),
                 recordType("dispatch.worker", WorkerSnapshot.class),
                 recordType("dispatch.order", Order.class),
                 recordType("dispatch.terminate", WorkerCommand.Terminate.class),
-                recordType("dispatch.load-roster", RosterOperation.LoadRoster.class),
-                recordType("dispatch.merge-roster", RosterOperation.MergeRoster.class),
+                recordType("dispatch.load-shard", ShardOperation.LoadShard.class),
+                recordType("dispatch.merge-shard", ShardOperation.MergeShard.class),
                 recordType("dispatch.selection", Selection.class),
                 recordType("dispatch.name-filter", NameFilter.class),
                 recordType("dispatch.search-text", SearchText.class),
-                recordType("dispatch.find-worker", RosterQuery.FindWorker.class),
+                recordType("dispatch.find-worker", ShardQuery.FindWorker.class),
                 recordType("dispatch.worker-lookup", WorkerLookupResult.class),
                 recordType("dispatch.search", Search.class),
-                recordType("dispatch.find-hits", RosterQuery.FindHits.class),
-                recordType("dispatch.find-names", RosterQuery.FindNames.class),
-                recordType("dispatch.find-last-end", RosterQuery.FindLastEnd.class),
+                recordType("dispatch.find-hits", ShardQuery.FindHits.class),
+                recordType("dispatch.find-names", ShardQuery.FindNames.class),
+                recordType("dispatch.find-last-end", ShardQuery.FindLastEnd.class),
                 recordType("dispatch.hit", Hit.class),
                 recordType("dispatch.search-result", Search.Result.class),
-                recordType("dispatch.sweep", RosterQuery.Sweep.class),
-                recordType("dispatch.sweep-report", RosterQuery.SweepReport.class),
-                exchange,
+                recordType("dispatch.sweep", ShardQuery.Sweep.class),
+                recordType("dispatch.sweep-report", ShardQuery.SweepReport.class),
+                poll,
                 new CompactType<>(
-                        "dispatch.exchange-operation",
-                        new ExchangeOperation(exchange.specimen(), null),
-                        in -> new ExchangeOperation(Objects.requireNonNull(in.readCompact("command")), null),
+                        "dispatch.poll-operation",
+                        new PollOperation(poll.specimen(), null),
+                        in -> new PollOperation(Objects.requireNonNull(in.readCompact("command")), null),
                         (out, operation) -> out.writeCompact("command", operation.command())),
                 new CompactType<>(
                         request.typeName(),
@@ -106,10 +106,10 @@ public final class WorkerProtocol {
                 recordType("dispatch.mail-count", MailCount.class),
                 recordType("dispatch.follow-up", FollowUp.class),
                 recordType("dispatch.outbox-row", OutboxRow.class),
-                recordType("dispatch.roster-id", RosterId.class),
+                recordType("dispatch.shard-id", ShardId.class),
                 recordType("dispatch.new-worker", NewWorker.class),
                 recordType("dispatch.turn-effects", TurnResult.Effects.class),
-                recordType("dispatch.checkpoint-mail", RosterCheckpoint.Mail.class),
+                recordType("dispatch.checkpoint-mail", ShardCheckpoint.Mail.class),
                 recordType("dispatch.unsaved-mail", UnsavedMail.Change.class),
                 recordType("dispatch.omission", SaveLog.Omission.class),
                 recordType("dispatch.mail", MailSnapshot.class),
@@ -134,14 +134,14 @@ public final class WorkerProtocol {
                 recordType("dispatch.erase-workers", WorkerCommand.EraseWorkers.class),
                 recordType("dispatch.erasure", Erasure.class),
                 recordType("dispatch.worker-id", WorkerId.class),
-                recordType("dispatch.timed", RosterCommand.Timed.class),
-                recordType("dispatch.awaited", RosterCommand.Awaited.class),
-                recordType("dispatch.if-compared", RosterQuery.IfCompared.class),
+                recordType("dispatch.timed", ShardCommand.Timed.class),
+                recordType("dispatch.awaited", ShardCommand.Awaited.class),
+                recordType("dispatch.if-compared", ShardQuery.IfCompared.class),
                 recordType("dispatch.refuse-update", UpdateCommand.RefuseUpdate.class),
                 recordType("dispatch.call-reply", DurableCommand.Reply.class),
-                recordType("dispatch.find-stored-mark", RosterQuery.FindStoredMark.class),
-                recordType("dispatch.mark", Mark.class),
-                recordType("dispatch.checkpoint", RosterCheckpoint.class),
+                recordType("dispatch.find-stored-version", ShardQuery.FindStoredVersion.class),
+                recordType("dispatch.version", ShardVersion.class),
+                recordType("dispatch.checkpoint", ShardCheckpoint.class),
                 recordType("dispatch.acknowledgment", Acknowledgment.class),
                 recordType("dispatch.rejection", RejectedWorker.class),
                 recordType("dispatch.save-log", SaveLog.Snapshot.class),
@@ -176,15 +176,15 @@ public final class WorkerProtocol {
                 recordType("dispatch.field-names", JsonField.Names.class),
                 fieldValue(),
                 recordType("dispatch.field-match", StateField.Match.class),
-                recordType("dispatch.find-overview", RosterQuery.FindOverview.class),
-                recordType("dispatch.roster-overview", RosterOverview.class),
+                recordType("dispatch.find-overview", ShardQuery.FindOverview.class),
+                recordType("dispatch.shard-overview", ShardOverview.class),
                 recordType("dispatch.failure-group", FailureGroup.class),
-                recordType("dispatch.find-recently-ended", RosterQuery.FindRecentlyEnded.class),
+                recordType("dispatch.find-recently-ended", ShardQuery.FindRecentlyEnded.class),
                 recordType("dispatch.new-workers", NewWorkers.class),
                 recordType("dispatch.new-deadline", CommandHandler.NewDeadline.class),
                 recordType("dispatch.deadline", Deadline.class),
                 recordType("dispatch.turn-results", TurnResults.class),
-                recordType("dispatch.turn-exchange", Exchange.class),
+                recordType("dispatch.turn-poll", Poll.class),
                 recordType("dispatch.enlist-workers", WorkerCommand.EnlistWorkers.class),
                 recordType("dispatch.enlist-paused", WorkerCommand.EnlistPaused.class),
                 update,
@@ -194,18 +194,18 @@ public final class WorkerProtocol {
                         in -> new MemoryCommand(Objects.requireNonNull(in.readCompact("command"))),
                         (out, each) -> out.writeCompact("command", each.command())),
                 recordType("dispatch.reschedule-workers", WorkerCommand.RescheduleWorkers.class),
-                recordType("dispatch.count-workers", RosterQuery.CountWorkers.class),
+                recordType("dispatch.count-workers", ShardQuery.CountWorkers.class),
                 recordType("dispatch.measure-heap", SaveCommand.MeasureHeap.class),
-                recordType("dispatch.roster-bytes", RosterBytes.class),
+                recordType("dispatch.shard-bytes", ShardBytes.class),
                 new CompactType<>(
                         "dispatch.find-heap-shortage",
                         new FindHeapShortage(),
                         in -> new FindHeapShortage(),
                         (out, query) -> {}),
-                recordType("dispatch.names", RosterQuery.Names.class),
-                recordType("dispatch.find-workers", RosterQuery.FindWorkers.class),
-                recordType("dispatch.worker-count", RosterCount.class),
-                recordType("dispatch.turn-request", Exchange.Request.class),
+                recordType("dispatch.names", ShardQuery.Names.class),
+                recordType("dispatch.find-workers", ShardQuery.FindWorkers.class),
+                recordType("dispatch.worker-count", ShardCount.class),
+                recordType("dispatch.turn-request", Poll.Request.class),
                 recordType("dispatch.control-workers", WorkerCommand.ControlWorkers.class));
     }
 
@@ -231,13 +231,13 @@ public final class WorkerProtocol {
                 });
     }
 
-    /** A roster travels as its snapshot. */
-    private static CompactType<WorkerRoster> roster() {
-        CompactType<RosterSnapshot> snapshot = recordType("dispatch.roster", RosterSnapshot.class);
+    /** A shard travels as its snapshot. */
+    private static CompactType<Shard> shard() {
+        CompactType<ShardSnapshot> snapshot = recordType("dispatch.shard", ShardSnapshot.class);
         return new CompactType<>(
                 snapshot.typeName(),
-                new WorkerRoster(),
-                in -> WorkerRoster.of(snapshot.read(in)),
-                (out, roster) -> snapshot.write(out, roster.snapshot()));
+                new Shard(),
+                in -> Shard.of(snapshot.read(in)),
+                (out, shard) -> snapshot.write(out, shard.snapshot()));
     }
 }

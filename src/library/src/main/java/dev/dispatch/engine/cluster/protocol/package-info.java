@@ -1,4 +1,4 @@
-/** The wire protocol of rosters: commands, queries, answers and their serialization. */
+/** The wire protocol of shards: commands, queries, answers and their serialization. */
 @NullMarked
 package dev.dispatch.engine.cluster.protocol;
 

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that this process was frozen for so long that the cluster may have removed it. Its rosters may then be stale,
+ * Detects that this process was frozen for so long that the cluster may have removed it. Its shards may then be stale,
  * so its turns are suspended. An instance with a member list does not need this class.
  *
  * <p>The suspension ends when another instance confirms the membership, or when this instance has rejoined. It also

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Switches the local member between its two roles. It joins as a lite member, which holds no data. After its promotion
- * to a data member, rosters migrate to it. A drain demotes it again.
+ * to a data member, shards migrate to it. A drain demotes it again.
  */
 public final class MemberPromotion {
     /**
@@ -64,7 +64,7 @@ public final class MemberPromotion {
     }
 
     /**
-     * Otherwise Hazelcast initializes these classes during the first migration, which delays all rosters of that
+     * Otherwise Hazelcast initializes these classes during the first migration, which delays all shards of that
      * partition thread. The initialization is slow, because it starts the JVM's MBean server and a JSON parser.
      */
     private static void initializeMapClasses() {

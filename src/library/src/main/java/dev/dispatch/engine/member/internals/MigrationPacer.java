@@ -21,12 +21,12 @@ import java.util.stream.Stream;
  * Has the master run the migrations of a join or a drain one at a time, with a pause between them.
  *
  * <p>A migration goes ahead of all other work of its partition thread. So migrations without a pause would delay all
- * rosters, and not only the one that moves. Hazelcast's own interval has whole seconds, and also applies after a crash.
+ * shards, and not only the one that moves. Hazelcast's own interval has whole seconds, and also applies after a crash.
  *
  * <p>Hazelcast plans all migrations of a rebalancing at once. The rest of a plan runs at full speed as soon as it is
  * {@linkplain #isUrgent urgent}, or has reached its time limit.
  *
- * <p>Hazelcast could also migrate all rosters of a partition in one message. That needs more heap, and does not reduce
+ * <p>Hazelcast could also migrate all shards of a partition in one message. That needs more heap, and does not reduce
  * lateness.
  *
  * <p>The pauses make a join or a stop take longer. So a cluster that has just started has none.
@@ -35,7 +35,7 @@ public final class MigrationPacer implements MigrationInterceptor {
     private static final Duration MIN_PAUSE = Duration.ofMillis(50);
     private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
-    /** Half of the time for which a stopping instance takes turns while its rosters move. */
+    /** Half of the time for which a stopping instance takes turns while its shards move. */
     private static final Duration PLAN_LIMIT = Duration.ofSeconds(15);
 
     /**
@@ -87,7 +87,7 @@ public final class MigrationPacer implements MigrationInterceptor {
     /** Blocks the thread that also promotes backups after a crash, so the wait must notice a crash. */
     @Override
     public void onMigrationStart(MigrationParticipant participant, MigrationInfo migration) {
-        if (!copiesRosters(participant, migration)) {
+        if (!copiesShards(participant, migration)) {
             return;
         }
         notePlan();
@@ -109,14 +109,14 @@ public final class MigrationPacer implements MigrationInterceptor {
 
     /**
      * False except at the master. Hazelcast assigns up to seven replicas, but only the owner and the backups hold
-     * rosters.
+     * shards.
      */
-    private boolean copiesRosters(MigrationParticipant participant, MigrationInfo migration) {
+    private boolean copiesShards(MigrationParticipant participant, MigrationInfo migration) {
         return participant == MigrationParticipant.MASTER && migration.getDestinationNewReplicaIndex() <= backups;
     }
 
     private void noteEnd(MigrationParticipant participant, MigrationInfo migration) {
-        if (copiesRosters(participant, migration)) {
+        if (copiesShards(participant, migration)) {
             long now = System.nanoTime();
             // A slow migration shows a cold or busy instance, which needs more time to catch up
             pauseEndsAt = now + Math.max(minPause.toNanos(), Math.min(now - lastStartedAt, MAX_PAUSE.toNanos()));

@@ -13,7 +13,7 @@ import java.util.concurrent.RejectedExecutionException;
  * Has the master send the partition table to all members after each migration.
  *
  * <p>A partition refuses all operations from the start of its migration until its owner learns of the end. Hazelcast
- * 5.7 announces completed migrations only in batches of ten. So a roster would take no turns and no calls while up to
+ * 5.7 announces completed migrations only in batches of ten. So a shard would take no turns and no calls while up to
  * nine other partitions move.
  */
 record PartitionTablePublisher(Node node) implements MigrationInterceptor {

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * The turns, failures, lateness and backlog of a roster in each of the last 60 minutes. Needs no timer: a turn that
+ * The turns, failures, lateness and backlog of a shard in each of the last 60 minutes. Needs no timer: a turn that
  * begins adds itself to the backlog of the minutes that it has waited. Times are in epoch milliseconds. Not
  * thread-safe.
  *
- * <p>History lives in the rosters. A row for each attempt would cost more than the turn, and counters of an instance
+ * <p>History lives in the shards. A row for each attempt would cost more than the turn, and counters of an instance
  * would end with each deploy.
  */
 public final class Activity {
@@ -110,12 +110,12 @@ public final class Activity {
         }
     }
 
-    /** The last hour of several rosters together, the oldest minute first. */
-    static List<Minute> sum(List<Activity> rosters, long now) {
+    /** The last hour of several shards together, the oldest minute first. */
+    static List<Minute> sum(List<Activity> shards, long now) {
         return LongStream.rangeClosed(minute(now) - MINUTES + 1, minute(now))
                 .mapToObj(minute -> {
                     Minute none = new Minute(Instant.ofEpochMilli(minute * MINUTE_MILLIS), 0, 0, 0, 0);
-                    return rosters.stream().map(each -> each.of(minute, none)).reduce(none, Minute::plus);
+                    return shards.stream().map(each -> each.of(minute, none)).reduce(none, Minute::plus);
                 })
                 .toList();
     }

@@ -65,7 +65,7 @@ public record History(
         }
     }
 
-    /** The level of detail that a roster can afford for each history. */
+    /** The level of detail that a shard can afford for each history. */
     public enum Detail {
         /** Each attempt that is not frequent. */
         ALL,

@@ -1,5 +1,5 @@
 /**
- * What rosters remember for operators: the attempts of each worker, the causes of failures, and the last hour in
+ * What shards remember for operators: the attempts of each worker, the causes of failures, and the last hour in
  * figures.
  */
 @NullMarked

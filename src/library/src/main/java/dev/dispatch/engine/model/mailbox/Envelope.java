@@ -3,9 +3,9 @@ package dev.dispatch.engine.model.mailbox;
 import java.util.UUID;
 
 /**
- * A message in a roster, with the state of its delivery. Times are in epoch milliseconds.
+ * A message in a shard, with the state of its delivery. Times are in epoch milliseconds.
  *
- * @param position orders the messages of a roster by their arrival
+ * @param position orders the messages of a shard by their arrival
  * @param dueAt when the next attempt may begin; for a dead letter, when it became one
  * @param attempts how many have failed
  * @param failingSince when the first attempt failed; 0 if none has

@@ -3,7 +3,7 @@ package dev.dispatch.engine.model.mailbox;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a roster needs from outside to drop a repeat for an absent worker.
+ * What a shard needs from outside to drop a repeat for an absent worker.
  *
  * @param result what the store has said about the idempotency key
  * @param lastState of the ended worker in the store; null if it is not kept, or if no caller waits for it
@@ -20,7 +20,7 @@ public record KeyCheck(Result result, byte @Nullable [] lastState, long keptSinc
         /** The store lacks the key, has it for another type of message, or need not be asked. */
         NOT_FOUND,
         STORED,
-        /** The store has not answered, so the message waits in its roster for the check. */
+        /** The store has not answered, so the message waits in its shard for the check. */
         FAILED
     }
 

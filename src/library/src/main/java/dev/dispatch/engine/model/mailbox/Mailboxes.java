@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The waiting messages and the dead letters of a roster. A worker without messages has no mailbox, and so costs nothing
+ * The waiting messages and the dead letters of a shard. A worker without messages has no mailbox, and so costs nothing
  * here. Not thread-safe.
  */
 public final class Mailboxes {

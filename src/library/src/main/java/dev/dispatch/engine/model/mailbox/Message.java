@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name of the receiving worker
  * @param type tells the receiver which class to read from the body
- * @param body JSON; a roster never decodes it. Empty for a dead letter whose body is only in the store
+ * @param body JSON; a shard never decodes it. Empty for a dead letter whose body is only in the store
  * @param key the idempotency key; null if there is none
  * @param sentAt in epoch milliseconds
  * @param trace the trace context of the sender; null if there is none

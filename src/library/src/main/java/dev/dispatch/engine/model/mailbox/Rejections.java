@@ -4,7 +4,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The text of a {@code MessageRejectedException}, by which rosters, callers and the console tell it from a failure. */
+/** The text of a {@code MessageRejectedException}, by which shards, callers and the console tell it from a failure. */
 public final class Rejections {
     private static final String TYPE = "MessageRejectedException";
     private static final Pattern DESCRIPTION = Pattern.compile(TYPE + "(?: \\(\\S*\\))?: ?(.*)");

@@ -7,7 +7,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The recent replies of a roster, for callers that have missed theirs, such as in a failover. Not thread-safe. */
+/** The recent replies of a shard, for callers that have missed theirs, such as in a failover. Not thread-safe. */
 public final class Replies {
 
     private static final long RETENTION_MILLIS = 20_000;

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The idempotency keys of a roster without a store. Not thread-safe. */
+/** The idempotency keys of a shard without a store. Not thread-safe. */
 public final class UsedKeys {
 
     /** The oldest comes first. */

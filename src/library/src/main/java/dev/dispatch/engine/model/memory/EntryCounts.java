@@ -4,7 +4,7 @@ import dev.dispatch.engine.model.roster.ArrayBytes;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import org.jspecify.annotations.Nullable;
 
-/** Running totals over the entries of a roster, so that metrics and the heap budget need no scan. */
+/** Running totals over the entries of a shard, so that metrics and the heap budget need no scan. */
 public final class EntryCounts {
 
     private int failing;

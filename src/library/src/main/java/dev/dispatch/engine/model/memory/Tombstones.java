@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Remembers which workers of a roster have ended, so that a merge after a split brain does not bring them back. They
- * are kept for one hour, and at least the latest 32,768 of them. A longer split, or more ends in one roster, can bring
- * a worker back. A name has one tombstone, because the end of a worker implies the end of all earlier ones of its name.
+ * Remembers which workers of a shard have ended, so that a merge after a split brain does not bring them back. They are
+ * kept for one hour, and at least the latest 32,768 of them. A longer split, or more ends in one shard, can bring a
+ * worker back. A name has one tombstone, because the end of a worker implies the end of all earlier ones of its name.
  *
  * <p>A tombstone has 18 bytes: a hash of the name, the time of enlistment, and the minute of the end.
  *
@@ -31,7 +31,7 @@ public final class Tombstones {
     private static final long RETENTION_MILLIS = 3_600_000;
 
     /**
-     * Bounds the memory: 53 rosters x 256 buckets x 256 x 18 bytes = 63 MB per replica. Of the latest 32,768 ends, a
+     * Bounds the memory: 53 shards x 256 buckets x 256 x 18 bytes = 63 MB per replica. Of the latest 32,768 ends, a
      * bucket gets 128 on average, and too many with a chance below 10^-20. Ends of one minute count as equally late.
      */
     private static final PackedTable.Layout LAYOUT = new PackedTable.Layout(0, 4, 60_000, 6, RETENTION_MILLIS, 256);

@@ -1,5 +1,5 @@
 /**
- * The data structures that keep a roster small and fast. The main path can be read without them.
+ * The data structures that keep a shard small and fast. The main path can be read without them.
  *
  * <p>{@link PackedEntries} packs each waiting worker into one byte array, and {@link DeadlineIndex} finds the worker
  * that is due first. {@link UnsavedMail} keeps only the last unsaved change of each message, and {@link Tombstones}

@@ -22,7 +22,7 @@ public record NameFilter(
         @Nullable SearchText part) {
     public static final NameFilter ALL = new NameFilter(false, List.of(), null, null);
 
-    /** The most names that are sent to each roster alike, or put into one SQL statement. */
+    /** The most names that are sent to each shard alike, or put into one SQL statement. */
     public static final int SHORT_LIST = 1_000;
 
     public static NameFilter of(Collection<String> names) {

@@ -18,7 +18,7 @@ public record Order(Key key, @Nullable StateField field, boolean isDescending) i
 
     public enum Key {
         NAME,
-        /** The caller sorts by it, because a roster does not know where it lives. */
+        /** The caller sorts by it, because a shard does not know where it lives. */
         INSTANCE,
         TURNS,
         NEXT_TURN,

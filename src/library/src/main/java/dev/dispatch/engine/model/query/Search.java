@@ -7,9 +7,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a roster to count the selected workers, and for the first ones in an order.
+ * Asks a shard to count the selected workers, and for the first ones in an order.
  *
- * @param after excludes this hit and all before it. It may come from another roster
+ * @param after excludes this hit and all before it. It may come from another shard
  */
 public record Search(
         Selection selection, Order order, @Nullable Hit after, int limit, Detail detail) {
@@ -26,7 +26,7 @@ public record Search(
     public static final int SAMPLE_STEP = 100;
 
     /**
-     * The answer of a roster.
+     * The answer of a shard.
      *
      * @param skipped how many of the matching workers do not come {@linkplain Search#after after the start}
      */

@@ -100,7 +100,7 @@ public record Selection(
         return condition == Condition.ANY || condition == Condition.ENDED;
     }
 
-    /** Tests an ended worker. A living one needs its roster, which knows its condition. */
+    /** Tests an ended worker. A living one needs its shard, which knows its condition. */
     public Predicate<WorkerSnapshot> endedMatcher() {
         Predicate<String> name = names.matcher();
         Predicate<byte[]> state = stateMatcher();

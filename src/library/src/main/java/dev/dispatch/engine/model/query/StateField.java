@@ -1,7 +1,7 @@
 package dev.dispatch.engine.model.query;
 
 /**
- * A field of the workers' states, by which a query filters or sorts. It travels with the query, so that a roster needs
+ * A field of the workers' states, by which a query filters or sorts. It travels with the query, so that a shard needs
  * to know nothing about the format of its states.
  */
 public interface StateField {

@@ -2,7 +2,7 @@ package dev.dispatch.engine.model.roster;
 
 import java.time.Duration;
 
-/** The times in the life of a call to a roster, from short to long. They must fit together. */
+/** The times in the life of a call to a shard, from short to long. They must fit together. */
 public final class CallTimes {
     /** An unacknowledged call is repeated after this time, so its third copy comes just after {@link #SILENCE}. */
     public static final Duration REPEAT_AFTER = Duration.ofMillis(1_100);
@@ -19,10 +19,10 @@ public final class CallTimes {
     /** When the caller gives up. */
     public static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** When a roster refuses a late copy of a call: well after {@link #TIMEOUT}. */
+    /** When a shard refuses a late copy of a call: well after {@link #TIMEOUT}. */
     public static final Duration DEADLINE = Duration.ofSeconds(30);
 
-    /** When a roster forgets the id: well after {@link #DEADLINE}, or a late copy would run again. */
+    /** When a shard forgets the id: well after {@link #DEADLINE}, or a late copy would run again. */
     public static final Duration ID_RETENTION = Duration.ofMinutes(2);
 
     private CallTimes() {}

@@ -3,5 +3,5 @@ package dev.dispatch.engine.model.roster;
 import java.time.Instant;
 import java.util.UUID;
 
-/** The member that sends an exchange, with the time of its wall clock. */
+/** The member that sends a poll, with the time of its wall clock. */
 public record Sender(UUID member, Instant now) {}

@@ -1,4 +1,4 @@
-/** The plain values that rosters take and give: names, ids and snapshots. */
+/** The plain values that shards take and give: names, ids and snapshots. */
 @NullMarked
 package dev.dispatch.engine.model.roster;
 

@@ -20,13 +20,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The follow-ups of a roster without a store, which has no outbox to carry them. A roster has two roles:
+ * The follow-ups of a shard without a store, which has no outbox to carry them. A shard has two roles:
  *
  * <ul>
  *   <li>As a <em>source</em>, it keeps the follow-ups that its turns have made, until their targets have applied them.
  *   <li>As a <em>target</em>, it keeps a receipt for each follow-up that it has applied, until the source has removed
  *       that follow-up. The ids of commands are not enough to deduplicate, because a source can be unable to act for
- *       longer than a roster remembers them.
+ *       longer than a shard remembers them.
  * </ul>
  */
 public final class FollowUps {
@@ -40,7 +40,7 @@ public final class FollowUps {
     private record Target(String kind, String name) {
 
         static Target of(FollowUp followUp) {
-            return new Target(followUp.row().roster().kind(), followUp.row().name());
+            return new Target(followUp.row().shard().kind(), followUp.row().name());
         }
     }
 
@@ -50,7 +50,7 @@ public final class FollowUps {
     /** How many follow-ups for each target terminate or resume it. */
     private final Map<Target, Integer> releases = new HashMap<>();
 
-    /** Not replicated, so no change of the roster may depend on it. */
+    /** Not replicated, so no change of the shard may depend on it. */
     private long reportAt = Long.MIN_VALUE;
 
     private final UsedKeys receipts = new UsedKeys();
@@ -121,7 +121,7 @@ public final class FollowUps {
         return byId.values().stream();
     }
 
-    /** Whether the answer to an exchange at this time should tell the turn loop of follow-ups. */
+    /** Whether the answer to a poll at this time should tell the turn loop of follow-ups. */
     public boolean report(long now) {
         boolean isDue =
                 !byId.isEmpty() && (now >= reportAt || now + REMINDER_MILLIS < reportAt); // the clock may step back
@@ -148,7 +148,7 @@ public final class FollowUps {
         receipts.remove(target, followUp.toString());
     }
 
-    /** All receipts, for their expiry and for a copy of the roster. */
+    /** All receipts, for their expiry and for a copy of the shard. */
     public UsedKeys receipts() {
         return receipts;
     }

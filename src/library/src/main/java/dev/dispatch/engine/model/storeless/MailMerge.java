@@ -48,7 +48,7 @@ public final class MailMerge {
     private final Set<UUID> unreported = new TreeSet<>();
     private long lastPosition;
 
-    /** {@code merged} finds a worker in the roster that already has the workers of both sides. */
+    /** {@code merged} finds a worker in the shard that already has the workers of both sides. */
     public MailMerge(Function<String, @Nullable WorkerSnapshot> merged) {
         this.merged = merged;
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param ticket identifies one copy of a command in that process
  * @param rejection why the store lacks a worker of the command after all; else empty
  * @param reply null unless the caller waits for the outcome of a message
- * @param isStored false for a reply that is only in memory, which the caller must fetch by {@code RosterMail.claim}
+ * @param isStored false for a reply that is only in memory, which the caller must fetch by {@code ShardMail.claim}
  */
 public record Acknowledgment(
         UUID caller,

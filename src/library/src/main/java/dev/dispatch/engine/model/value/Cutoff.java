@@ -6,7 +6,7 @@ package dev.dispatch.engine.model.value;
  * places:
  *
  * <ul>
- *   <li>In the mailbox. {@code ExchangeHandler} then hands out the messages first.
+ *   <li>In the mailbox. {@code PollHandler} then hands out the messages first.
  *   <li>In the outbox. {@code TurnLoop} looks there after it has got the turn, and postpones the turn if it finds a
  *       row.
  *   <li>Between the two, if the relay moves it after the hand-out and before the lookup. {@code OutboxHandler} then

@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 
 /**
  * A change that a turn has made by {@code afterTurn}. With a store, the save of that turn writes it to the outbox.
- * Without a store, it stays in the roster until its target has confirmed it.
+ * Without a store, it stays in the shard until its target has confirmed it.
  *
  * @param name of the worker that has taken the turn; the row names the target
  */
@@ -19,6 +19,6 @@ public record FollowUp(UUID id, String name, OutboxRow row) implements MailChang
     }
 
     public boolean isFor(String kind, Predicate<String> names) {
-        return row.roster().kind().equals(kind) && names.test(row.name());
+        return row.shard().kind().equals(kind) && names.test(row.name());
     }
 }

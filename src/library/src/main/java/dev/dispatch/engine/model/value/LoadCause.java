@@ -1,6 +1,6 @@
 package dev.dispatch.engine.model.value;
 
-/** Why no instance has a roster in memory. It decides how a load ends the attempts that the store has as running. */
+/** Why no instance has a shard in memory. It decides how a load ends the attempts that the store has as running. */
 public enum LoadCause {
     /** No instance is known to be lost. The attempts are forgotten. */
     START,

@@ -6,7 +6,7 @@ import dev.dispatch.engine.model.mailbox.UsedKey;
 import java.util.List;
 import java.util.UUID;
 
-/** A copy of a {@code RosterMail} for another replica. */
+/** A copy of a {@code ShardMail} for another replica. */
 public record MailSnapshot(
         List<Envelope> messages,
         long lastPosition,

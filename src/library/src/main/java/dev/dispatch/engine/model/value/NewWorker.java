@@ -17,6 +17,6 @@ public record NewWorker(
     }
 
     public long heapBytes() {
-        return RosterBytes.ofWorker(name, state);
+        return ShardBytes.ofWorker(name, state);
     }
 }

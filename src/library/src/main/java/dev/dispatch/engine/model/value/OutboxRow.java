@@ -1,7 +1,7 @@
 package dev.dispatch.engine.model.value;
 
 import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record OutboxRow(
         long id,
-        RosterId roster,
+        ShardId shard,
         Operation operation,
         long createdAt,
         String name,
@@ -25,13 +25,13 @@ public record OutboxRow(
         @Nullable Message message) {
 
     public WorkerId workerId() {
-        return new WorkerId(roster, name);
+        return new WorkerId(shard, name);
     }
 
     /** Estimates the heap for this row. */
     public long heapBytes() {
         return (message == null ? 0 : message.heapBytes())
-                + RosterBytes.ofWorker(name, worker == null ? new byte[0] : worker.state());
+                + ShardBytes.ofWorker(name, worker == null ? new byte[0] : worker.state());
     }
 
     /** The methods of {@code OnCommit}. The names are stored. */

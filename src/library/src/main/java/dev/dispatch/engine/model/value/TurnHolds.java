@@ -4,14 +4,14 @@ package dev.dispatch.engine.model.value;
  * The times before which a worker begins no attempt, one for each reason. Times are in epoch milliseconds, and 0 means
  * no hold.
  *
- * @param update lets a caller retry an update that the roster has refused
+ * @param update lets a caller retry an update that the shard has refused
  * @param outbox lets the relay apply the worker's rows of the outbox first
  * @param restart lets the instances restart that the worker may have crashed
  * @param turn postpones only the scheduled turn, so that messages go on
  */
 public record TurnHolds(long update, long outbox, long restart, long turn) {
     /** The end of a hold whose timeout has not started yet; see {@code OutboxHandler.startTimeouts}. */
-    public static final long UNTIL_FIRST_EXCHANGE = Deadline.NEVER - 1;
+    public static final long UNTIL_FIRST_POLL = Deadline.NEVER - 1;
 
     public static final TurnHolds NONE = new TurnHolds(0, 0, 0, 0);
 
@@ -42,6 +42,6 @@ public record TurnHolds(long update, long outbox, long restart, long turn) {
     }
 
     private static long shifted(long until, long millis) {
-        return until == 0 || until == UNTIL_FIRST_EXCHANGE ? until : until + millis;
+        return until == 0 || until == UNTIL_FIRST_POLL ? until : until + millis;
     }
 }

@@ -9,7 +9,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outcome of one attempt of a turn, which the next {@link Exchange} delivers to the roster.
+ * The outcome of one attempt of a turn, which the next {@link Poll} delivers to the shard.
  *
  * @param token copied from the {@link WorkerEntry.Attempt}
  * @param turnKey copied from the attempt too

@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>Set it in the transitions of {@code WorkerLifecycle}.
  *   <li>If it must survive a restart, add a column to {@code WorkerColumn}, and let the transition call
  *       {@code nextVersion} and {@code changes.save}. Leave {@link #fingerprint} alone: it covers the version, and all
- *       replicas must compute the same marks.
+ *       replicas must compute the same versions.
  * </ol>
  *
- * @param state as the application encodes it; a roster never decodes it
+ * @param state as the application encodes it; a shard never decodes it
  * @param version decides a merge. It rises with each result and command, and is normally the time of the last one
  * @param lastDueAt the deadline of the last committed turn; {@link #NO_TURN} before the first
  * @param tookMillis the duration of the last attempt that had a result
@@ -160,14 +160,14 @@ public record WorkerEntry(
     /**
      * A running attempt.
      *
-     * @param token a fencing token: the roster accepts only a result with this token
+     * @param token a fencing token: the shard accepts only a result with this token
      * @param turnKey a hash of what the attempt starts from: the turn, the state and the message
      * @param process the process that runs the attempt
      * @param dueAt the deadline of this attempt. For a message, that of the next scheduled attempt
-     * @param since when the roster handed it out, plus the time of the earlier messages of its pipeline
+     * @param since when the shard handed it out, plus the time of the earlier messages of its pipeline
      * @param trace see {@link NewWorker#trace}; null after the first turn
      * @param message the message to handle; null for a scheduled turn
-     * @param usedKey the idempotency key of the message, if the roster has it. If not, the store may still have it
+     * @param usedKey the idempotency key of the message, if the shard has it. If not, the store may still have it
      */
     public record Attempt(
             long token,
@@ -183,7 +183,7 @@ public record WorkerEntry(
         private static final Envelope ANY_MESSAGE = new Envelope(
                 new Message(NONE, "", "", new byte[0], null, 0, null, null), 0, Envelope.Status.WAITING, 0);
 
-        /** An attempt as the store keeps it. {@code WorkerRoster.finishLoad} ends it. */
+        /** An attempt as the store keeps it. {@code Shard.finishLoad} ends it. */
         public static Attempt stored(String instance, long dueAt, long since, boolean isReceiving) {
             return new Attempt(0, 0, NONE, instance, dueAt, since, null, isReceiving ? ANY_MESSAGE : null, null);
         }
@@ -239,10 +239,10 @@ public record WorkerEntry(
         return version ^ ((long) Arrays.hashCode(state) << Integer.SIZE);
     }
 
-    /** A hash of this entry for the {@link Mark}, which is the same in all processes. */
+    /** A hash of this entry for the {@link ShardVersion}, which is the same in all processes. */
     public long fingerprint() {
-        return Mark.mix(
-                Mark.mix(Mark.mix(version, checksumWith(state)), lastDueAt),
+        return ShardVersion.mix(
+                ShardVersion.mix(ShardVersion.mix(version, checksumWith(state)), lastDueAt),
                 2L * failedAttempts() + (paused() ? 1 : 0));
     }
 
@@ -314,15 +314,15 @@ public record WorkerEntry(
     }
 
     /**
-     * This entry while a pipeline handles its next message. The roster and the thread of the attempt both call this
-     * method. If they disagree about that message, their keys differ, and the roster refuses all further results.
+     * This entry while a pipeline handles its next message. The shard and the thread of the attempt both call this
+     * method. If they disagree about that message, their keys differ, and the shard refuses all further results.
      *
      * @param last the attempt of the message that has this result
      */
     public WorkerEntry continuedWith(Envelope next, Attempt last, TurnResult result) {
         byte[] present = Objects.requireNonNullElse(result.state(), state);
-        long turnKey = Mark.mix(
-                Mark.mix(last.turnKey, checksumWith(present)), next.id().getLeastSignificantBits());
+        long turnKey = ShardVersion.mix(
+                ShardVersion.mix(last.turnKey, checksumWith(present)), next.id().getLeastSignificantBits());
         long since = last.since + result.tookMillis();
         String trace = next.message().trace();
         return new WorkerEntry(

@@ -3,7 +3,7 @@ package dev.dispatch.engine.model.value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer of a loaded roster to a lookup by name.
+ * The answer of a loaded shard to a lookup by name.
  *
  * @param worker null if there is none
  */

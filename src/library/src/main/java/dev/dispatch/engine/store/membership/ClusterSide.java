@@ -60,7 +60,7 @@ record ClusterSide(MembershipSnapshot snapshot, Map<UUID, Peer> view, Set<UUID> 
     /**
      * The members that this instance proposes as the next list, by id. A member of the view that is listed or holds
      * data is always among them. So the list cannot change while such a member is out of reach, or has yet to drop its
-     * stale rosters.
+     * stale shards.
      */
     Map<UUID, Peer> proposal() {
         // A loss is recorded first, so that no new instance can delay a failover

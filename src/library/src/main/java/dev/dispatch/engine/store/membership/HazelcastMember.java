@@ -73,7 +73,7 @@ final class HazelcastMember implements LocalMember {
         }
         Map<UUID, Peer> peers = new LinkedHashMap<>();
         // A version with another protocol joins before it finds that out. It must never be listed, because it would get
-        // rosters
+        // shards
         members.stream()
                 .filter(member -> MemberConfig.haveSameProtocol(member, cluster.getLocalMember()))
                 .forEach(member ->

@@ -210,7 +210,7 @@ public final class Heartbeat {
     }
 
     /**
-     * An evicted instance counts as lost too, because survivors load its rosters long before its heartbeat times out.
+     * An evicted instance counts as lost too, because survivors load its shards long before its heartbeat times out.
      */
     private void noteLosses(Collection<InstanceRow> rows, Set<UUID> dead, MemberList list) {
         MemberList before = latest().map(MembershipSnapshot::list).orElse(list);

@@ -224,7 +224,7 @@ public final class MemberListPermits implements PermitSource {
         return hasLoss;
     }
 
-    /** Whether this instance must drop its rosters before it may be listed. */
+    /** Whether this instance must drop its shards before it may be listed. */
     synchronized boolean isEvicted() {
         return isEvicted;
     }

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Changes the member list when members join or are lost. Each instance reports the members of its {@link ClusterSide}
  * in the database. When all of them have reported the same members in one epoch, a compare-and-set makes these members
- * the next list. An instance that the others have left out drops its rosters, and joins them again.
+ * the next list. An instance that the others have left out drops its shards, and joins them again.
  *
  * <p>The view of one instance would not suffice. Hazelcast removes members one at a time, so after a split a view can
  * still contain members of the other side. Not thread-safe.
@@ -172,9 +172,8 @@ public final class MemberListUpdater {
     }
 
     /**
-     * Brings an instance that is not listed back into the cluster: it drops its rosters, and joins the listed
-     * instances. Nothing is merged. A failed attempt is repeated with backoff. Returns whether this instance needs to
-     * rejoin.
+     * Brings an instance that is not listed back into the cluster: it drops its shards, and joins the listed instances.
+     * Nothing is merged. A failed attempt is repeated with backoff. Returns whether this instance needs to rejoin.
      */
     private boolean rejoinIfNeeded(ClusterSide side) {
         // A side with a listed member will replace the list or lose that member, so it stays together until then

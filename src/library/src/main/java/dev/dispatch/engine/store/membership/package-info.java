@@ -10,22 +10,22 @@
  *   <li>The kernel closes the connections of the process. At the other instances, {@code LostConnectionListener} finds
  *       its port closed, and Hazelcast removes the member from the view. A frozen or cut-off instance closes nothing,
  *       so {@code FastFailover} removes it after {@code failure-detection}. Both classes are in {@code engine.member}.
- *   <li>Hazelcast promotes the backups of the lost rosters, while the next three steps run.
+ *   <li>Hazelcast promotes the backups of the lost shards, while the next three steps run.
  *   <li>{@link MemberListPermits} finds that the view lacks a listed member, and makes the permit pending. New turns
  *       and calls wait at all instances.
  *   <li>The {@link MemberListUpdater} of each instance reports its view in the database. When the reports agree, one
  *       instance replaces the list by compare-and-set. {@link ClusterSide} has the rules: half of the instances may do
  *       that at once, and fewer must wait 10 s.
  *   <li>Each instance reads the new epoch, and its permit is granted again.
- *   <li>{@code CommitLoop}, in {@code store}, compares each roster with the store, and loads the rosters that are stale
- *       or missing. A roster hands out no turn before that.
- *   <li>{@code TurnLoop}, in {@code turn}, asks the rosters that it now owns for due turns. They include the turns that
+ *   <li>{@code CommitLoop}, in {@code store}, compares each shard with the store, and loads the shards that are stale
+ *       or missing. A shard hands out no turn before that.
+ *   <li>{@code TurnLoop}, in {@code turn}, asks the shards that it now owns for due turns. They include the turns that
  *       the killed instance was running.
  * </ol>
  *
  * <p>No step waits for the {@link Heartbeat} of the killed instance to expire. {@link DeadInstanceDetector} matters
  * when too few listed instances are left, as after a crash of all. If an evicted instance still runs, its
- * {@link MemberListUpdater} drops its rosters and joins again.
+ * {@link MemberListUpdater} drops its shards and joins again.
  *
  * <p>Begin with {@link MembershipService}, which starts and stops these parts.
  */

@@ -2,21 +2,21 @@ package dev.dispatch.engine.store.outbox;
 
 import static dev.dispatch.engine.model.roster.ProcessedCommands.NO_ID;
 
-import dev.dispatch.engine.cluster.protocol.RosterOperation;
+import dev.dispatch.engine.cluster.protocol.ShardOperation;
 import dev.dispatch.engine.cluster.protocol.UpdateCommand.UpdateWorker;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.OutboxHandler;
-import dev.dispatch.engine.model.RosterMail;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
+import dev.dispatch.engine.model.ShardMail;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.query.Selection;
 import dev.dispatch.engine.model.roster.AnswerCodec;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.OutboxRow.Operation;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import java.util.HashSet;
 import java.util.List;
@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param limit of a mailbox
  */
-public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, long clusterTime)
-        implements RosterOperation<ApplyOutbox.Results> {
+public record ApplyOutbox(ShardVersion from, List<Change> changes, int limit, long now, long clusterTime)
+        implements ShardOperation<ApplyOutbox.Results> {
 
     public enum Result {
         WAITING,
@@ -60,7 +60,7 @@ public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, 
     }
 
     /**
-     * A row with what the roster cannot know by itself.
+     * A row with what the shard cannot know by itself.
      *
      * @param previous the row of the same worker that must be applied first; null if the outbox has none. So a backup
      *     that has missed a command keeps the order
@@ -79,15 +79,15 @@ public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, 
     }
 
     @Override
-    public Results run(WorkerRoster roster) {
-        roster.setTime(now, clusterTime);
+    public Results run(Shard shard) {
+        shard.setTime(now, clusterTime);
         int[] results = new int[changes.size()];
         // A row that commits late can wait before applied ones, so the check of the previous row is not enough
         Set<String> blocked = new HashSet<>();
         for (int index = 0; index < results.length; index++) {
             Change change = changes.get(index);
             String name = change.row().receipt().name();
-            Result result = blocked.contains(name) ? Result.WAITING : apply(change, roster);
+            Result result = blocked.contains(name) ? Result.WAITING : apply(change, shard);
             if (result == Result.WAITING) {
                 blocked.add(name);
             }
@@ -96,8 +96,8 @@ public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, 
         return new Results(results);
     }
 
-    private Result apply(Change change, WorkerRoster roster) {
-        OutboxHandler outbox = roster.outbox();
+    private Result apply(Change change, Shard shard) {
+        OutboxHandler outbox = shard.outbox();
         PendingRow row = change.row();
         if (change.previous() != null && !outbox.hasApplied(change.previous())) {
             return Result.WAITING;
@@ -109,7 +109,7 @@ public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, 
         boolean isApplied = outbox.apply(
                 row.receipt(),
                 from,
-                () -> !waitsForTurn && tryOn(roster, change),
+                () -> !waitsForTurn && tryOn(shard, change),
                 row.isFollowed(),
                 holdsWhileWaiting,
                 now);
@@ -117,7 +117,7 @@ public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, 
     }
 
     /** Returns false if the row must wait. */
-    private boolean tryOn(WorkerRoster roster, Change change) {
+    private boolean tryOn(Shard shard, Change change) {
         PendingRow row = change.row();
         String name = row.receipt().name();
         if (change.verdict() == Verdict.UNREADABLE) {
@@ -126,52 +126,52 @@ public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, 
         if (change.waitsForRoom()) {
             // A name that is taken for good needs no room
             return row.is(Operation.ENLIST)
-                    && roster.find(name) != null
-                    && !roster.mail().isProvisional(name);
+                    && shard.find(name) != null
+                    && !shard.mail().isProvisional(name);
         }
         switch (Operation.valueOf(row.operation())) {
             case SEND -> {
-                return forward(roster, change);
+                return forward(shard, change);
             }
             case PUT -> {
                 UpdateWorker replacement = change.replacement();
-                return replacement == null ? enlist(roster, row) : !replacement.isConflict(replacement.run(roster));
+                return replacement == null ? enlist(shard, row) : !replacement.isConflict(replacement.run(shard));
             }
-            case ENLIST -> enlist(roster, row);
+            case ENLIST -> enlist(shard, row);
             case RUN, PAUSE, RESUME ->
-                roster.commands()
+                shard.commands()
                         .control(NO_ID, Selection.of(name), CommandHandler.Control.valueOf(row.operation()), now);
-            case TERMINATE -> roster.terminate(NO_ID, Selection.of(name), now);
+            case TERMINATE -> shard.terminate(NO_ID, Selection.of(name), now);
         }
         return true;
     }
 
-    private static boolean enlist(WorkerRoster roster, PendingRow row) {
-        return roster.commands().enlist(NO_ID, NewWorkers.of(List.of(row.worker())), row.enlistAt()) > 0;
+    private static boolean enlist(Shard shard, PendingRow row) {
+        return shard.commands().enlist(NO_ID, NewWorkers.of(List.of(row.worker())), row.enlistAt()) > 0;
     }
 
     /**
      * Neither a full mailbox nor a full heap may delay a terminate, which would turn the message into a dead letter
      * anyway.
      */
-    private boolean forward(WorkerRoster roster, Change change) {
-        RosterMail mail = roster.mail();
+    private boolean forward(Shard shard, Change change) {
+        ShardMail mail = shard.mail();
         PendingRow row = change.row();
         Message message = Objects.requireNonNull(row.message());
         NewWorker initial = row.worker().state().length == 0 ? null : row.worker();
-        int room = change.verdict() == Verdict.READY ? mailboxLimit(roster, row) : 0;
+        int room = change.verdict() == Verdict.READY ? mailboxLimit(shard, row) : 0;
         if (mail.forward(message, initial, change.key(), room, now)) {
             return true;
         }
         if (row.isTerminated() && !mail.dropRepeat(message, null, change.key(), now)) {
-            mail.giveUp(message, RosterMail.TERMINATED, change.key(), now);
+            mail.giveUp(message, ShardMail.TERMINATED, change.key(), now);
         }
         return row.isTerminated();
     }
 
     /** A paused worker makes no room, so a resume behind its waiting messages would wait for ever. */
-    private int mailboxLimit(WorkerRoster roster, PendingRow row) {
-        WorkerSnapshot worker = row.isResumed() ? roster.find(row.receipt().name()) : null;
+    private int mailboxLimit(Shard shard, PendingRow row) {
+        WorkerSnapshot worker = row.isResumed() ? shard.find(row.receipt().name()) : null;
         return worker != null && worker.entry().paused() ? Integer.MAX_VALUE : limit;
     }
 }

@@ -1,14 +1,14 @@
 package dev.dispatch.engine.store.outbox;
 
-import dev.dispatch.engine.cluster.RosterRequests;
-import dev.dispatch.engine.cluster.protocol.RosterQuery;
+import dev.dispatch.engine.cluster.ShardRequests;
+import dev.dispatch.engine.cluster.protocol.ShardQuery;
 import dev.dispatch.engine.cluster.protocol.UpdateCommand;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.model.value.WorkerLookupResult;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the rows of the outbox to the rosters of this instance. The rows of one worker are applied in the order of
+ * Applies the rows of the outbox to the shards of this instance. The rows of one worker are applied in the order of
  * their ids. A row is deleted by the save that stores its effect. The relay finds rows in two ways:
  *
  * <ul>
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Only the save loop calls it, between two saves, except for {@link #requestPass}. The loop passes the
- * {@code loaded} rosters that may be changed, each with the mark of its last save. The methods that apply rows return
+ * {@code loaded} shards that may be changed, each with the version of its last save. The methods that apply rows return
  * how long their save may wait. Times are in milliseconds.
  *
  * <p>A wake-up call does not carry the rows, because a late call could then apply a row again.
@@ -62,7 +62,7 @@ public final class OutboxRelay {
      */
     private static final long EARLY_SAVE_MILLIS = 20;
 
-    /** How long the relay waits for busy rosters, for each worker of a page. The wait is its back pressure. */
+    /** How long the relay waits for busy shards, for each worker of a page. The wait is its back pressure. */
     private static final long GRACE_MILLIS_PER_WORKER = 1;
 
     /** Rows stay in memory while their answer is late. Beyond this size, further late rows count as refused. */
@@ -71,7 +71,7 @@ public final class OutboxRelay {
     /** What the relay needs of a kind. */
     public interface Kind {
 
-        /** Whether this instance may change rosters now. */
+        /** Whether this instance may change shards now. */
         boolean isWritable();
 
         long clusterTime();
@@ -96,7 +96,7 @@ public final class OutboxRelay {
         OutboxPage readWorkers(Set<WorkerId> workers);
 
         /** Reads the next page of a pass. It may leave out the rows that exceed the quota of their worker. */
-        OutboxPage readPass(Set<RosterId> rosters, WorkerBackoff backoff);
+        OutboxPage readPass(Set<ShardId> shards, WorkerBackoff backoff);
     }
 
     /** Looks up the idempotency keys of a page. */
@@ -132,11 +132,11 @@ public final class OutboxRelay {
     }
 
     /** Applies the rows of workers that wake-up calls have named. A pass finds the rows that remain. */
-    public long applyWorkers(Set<WorkerId> named, Map<RosterId, Mark> loaded, RosterRequests requests) {
-        Set<RosterId> writable = writable(loaded);
+    public long applyWorkers(Set<WorkerId> named, Map<ShardId, ShardVersion> loaded, ShardRequests requests) {
+        Set<ShardId> writable = writable(loaded);
         Set<WorkerId> due = new HashSet<>(named);
         due.removeIf(backoff::isWaiting);
-        boolean lacksRoster = due.removeIf(worker -> !writable.contains(worker.roster()));
+        boolean lacksShard = due.removeIf(worker -> !writable.contains(worker.shard()));
         OutboxPage page = due.isEmpty() ? OutboxPage.of(List.of()) : pages.readWorkers(due);
         Map<WorkerId, WorkerRows> workers = apply(page, loaded, requests);
         // A repeat is no sign of trouble here, because no save may have come between the two reads
@@ -145,7 +145,7 @@ public final class OutboxRelay {
                 recordTry(worker, rows);
             }
         });
-        if (lacksRoster || page.rest() != Rest.NONE) {
+        if (lacksShard || page.rest() != Rest.NONE) {
             needsPass = true;
         }
         return workers.values().stream().anyMatch(WorkerRows::hasRepeats) ? EARLY_SAVE_MILLIS : SAVE_MILLIS;
@@ -170,7 +170,7 @@ public final class OutboxRelay {
     /**
      * Applies the next page of a pass. A save must come first, so that the page has no rows which are applied already.
      */
-    public long continuePass(Map<RosterId, Mark> loaded, RosterRequests requests) {
+    public long continuePass(Map<ShardId, ShardVersion> loaded, ShardRequests requests) {
         if (!isInPass) {
             isInPass = true;
             needsPass = false; // before the read, so that a fan-out which commits after the read gets another pass
@@ -195,14 +195,14 @@ public final class OutboxRelay {
         return hasPassProgressed ? SAVE_MILLIS : POLL_MILLIS;
     }
 
-    private void collectLate(Map<RosterId, Mark> loaded) {
+    private void collectLate(Map<ShardId, ShardVersion> loaded) {
         for (Iterator<SentRows> each = late.iterator(); each.hasNext(); ) {
             SentRows sent = each.next();
             needsPass = true; // this pass may skip the late workers
             if (sent.collect()) {
                 recordInPass(sent.workers);
             }
-            if (sent.isSettled(loaded.get(sent.roster), clock.millis())) {
+            if (sent.isSettled(loaded.get(sent.shard), clock.millis())) {
                 backoff.late.removeAll(sent.workers.keySet());
                 each.remove();
             }
@@ -216,7 +216,7 @@ public final class OutboxRelay {
                 workers.values().stream().anyMatch(rows -> rows.hasProgressed() && !rows.waitsForMailbox());
     }
 
-    private Set<RosterId> writable(Map<RosterId, Mark> loaded) {
+    private Set<ShardId> writable(Map<ShardId, ShardVersion> loaded) {
         return loaded.keySet().stream()
                 .filter(id -> kinds.containsKey(id.kind()) && kind(id).isWritable())
                 .collect(Collectors.toSet());
@@ -224,19 +224,20 @@ public final class OutboxRelay {
 
     private void recordTry(WorkerId worker, WorkerRows rows) {
         long now = clock.millis();
-        backoff.record(worker, rows, kind(worker.roster()).maxMessages(), now);
+        backoff.record(worker, rows, kind(worker.shard()).maxMessages(), now);
         if (rows.waitsForMailbox()) {
             checker.checkWait(worker, backoff.waitedFor(worker, now), now);
         }
     }
 
     /** Returns how far each worker has come, unless its answer is late. */
-    private Map<WorkerId, WorkerRows> apply(OutboxPage page, Map<RosterId, Mark> loaded, RosterRequests requests) {
+    private Map<WorkerId, WorkerRows> apply(
+            OutboxPage page, Map<ShardId, ShardVersion> loaded, ShardRequests requests) {
         Map<WorkerId, WorkerRows> workers = dueRows(page);
         Map<WorkerId, WorkerRows> rest = new LinkedHashMap<>(workers);
         Set<OutboxReceipt> repeats = findRepeats(page, workers.keySet());
         while (!rest.isEmpty()) {
-            rest.keySet().removeIf(worker -> !kind(worker.roster()).isWritable());
+            rest.keySet().removeIf(worker -> !kind(worker.shard()).isWritable());
             applyNextRows(rest, repeats, loaded, requests);
             rest.values().removeIf(rows -> !rows.hasNext());
             rest.keySet().removeAll(backoff.late);
@@ -260,8 +261,7 @@ public final class OutboxRelay {
     }
 
     /**
-     * A roster refuses the rows if it is saved after this query, so no key can slip from the roster to the store
-     * unseen.
+     * A shard refuses the rows if it is saved after this query, so no key can slip from the shard to the store unseen.
      */
     private Set<OutboxReceipt> findRepeats(OutboxPage page, Set<WorkerId> due) {
         List<PendingRow> withKeys = page.rows().stream()
@@ -270,27 +270,27 @@ public final class OutboxRelay {
         return withKeys.isEmpty() ? Set.of() : keys.findRepeats(withKeys, clock.millis());
     }
 
-    /** Sends one command to each roster, with the {@linkplain WorkerRows#next next rows} of its workers. */
+    /** Sends one command to each shard, with the {@linkplain WorkerRows#next next rows} of its workers. */
     private void applyNextRows(
             Map<WorkerId, WorkerRows> workers,
             Set<OutboxReceipt> repeats,
-            Map<RosterId, Mark> loaded,
-            RosterRequests requests) {
+            Map<ShardId, ShardVersion> loaded,
+            ShardRequests requests) {
         Map<WorkerId, WorkerLookupResult> present = findReplaced(workers, requests);
         long now = clock.millis();
-        Map<RosterId, List<ApplyOutbox.Change>> changes = new TreeMap<>();
+        Map<ShardId, List<ApplyOutbox.Change>> changes = new TreeMap<>();
         workers.forEach((worker, rows) -> {
             WorkerSnapshot replaced =
                     present.getOrDefault(worker, WorkerLookupResult.UNKNOWN).worker();
-            List<ApplyOutbox.Change> ofRoster = changes.computeIfAbsent(worker.roster(), id -> new ArrayList<>());
+            List<ApplyOutbox.Change> ofShard = changes.computeIfAbsent(worker.shard(), id -> new ArrayList<>());
             OutboxReceipt previous = rows.previous();
             for (PendingRow row : rows.next()) {
                 KeyCheck key = repeats.contains(row.receipt()) ? KeyCheck.STORED : KeyCheck.NONE;
-                ofRoster.add(checker.check(kind(worker.roster()), row, previous, replaced, key));
+                ofShard.add(checker.check(kind(worker.shard()), row, previous, replaced, key));
                 previous = row.receipt();
             }
         });
-        Map<RosterId, ApplyOutbox> commands = new TreeMap<>();
+        Map<ShardId, ApplyOutbox> commands = new TreeMap<>();
         changes.forEach((id, some) -> commands.put(
                 id,
                 new ApplyOutbox(
@@ -302,7 +302,7 @@ public final class OutboxRelay {
         send(commands, workers, requests);
     }
 
-    private void send(Map<RosterId, ApplyOutbox> commands, Map<WorkerId, WorkerRows> workers, RosterRequests requests) {
+    private void send(Map<ShardId, ApplyOutbox> commands, Map<WorkerId, WorkerRows> workers, ShardRequests requests) {
         long graceMillis = GRACE_MILLIS_PER_WORKER * Math.min(workers.size(), PAGE);
         requests.submitOnce(commands, graceMillis).forEach((id, answer) -> {
             SentRows sent = new SentRows(id, Objects.requireNonNull(commands.get(id)), workers, answer);
@@ -323,17 +323,16 @@ public final class OutboxRelay {
     }
 
     /** Reads the workers whose next row is a put, because their new deadline depends on the present one. */
-    private Map<WorkerId, WorkerLookupResult> findReplaced(Map<WorkerId, WorkerRows> workers, RosterRequests requests) {
+    private Map<WorkerId, WorkerLookupResult> findReplaced(Map<WorkerId, WorkerRows> workers, ShardRequests requests) {
         Map<WorkerId, WorkerRows> puts = new LinkedHashMap<>(workers);
         puts.values().removeIf(rows -> !rows.next().get(0).is(OutboxRow.Operation.PUT));
         return requests.<WorkerId, WorkerLookupResult>ask(
                         puts.keySet(),
-                        worker -> new RosterRequests.Request<>(
-                                worker.roster(), new RosterQuery.FindWorker(worker.name())))
+                        worker -> new ShardRequests.Request<>(worker.shard(), new ShardQuery.FindWorker(worker.name())))
                 .given();
     }
 
-    private Kind kind(RosterId roster) {
-        return Objects.requireNonNull(kinds.get(roster.kind()));
+    private Kind kind(ShardId shard) {
+        return Objects.requireNonNull(kinds.get(shard.kind()));
     }
 }

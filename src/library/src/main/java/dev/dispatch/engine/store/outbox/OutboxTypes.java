@@ -5,7 +5,7 @@ import static dev.dispatch.engine.member.RecordCodec.recordType;
 import dev.dispatch.engine.member.CompactType;
 import java.util.List;
 
-/** The Compact types of the commands that the outbox sends to rosters. */
+/** The Compact types of the commands that the outbox sends to shards. */
 public final class OutboxTypes {
     private OutboxTypes() {}
 

@@ -2,7 +2,7 @@ package dev.dispatch.engine.store.outbox;
 
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.WorkerId;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param isResumed whether one of those later rows is a RESUME
  */
 public record PendingRow(
-        RosterId roster,
+        ShardId shard,
         OutboxReceipt receipt,
         String operation,
         NewWorker worker,
@@ -32,7 +32,7 @@ public record PendingRow(
         boolean isResumed) {
 
     WorkerId workerId() {
-        return new WorkerId(roster, receipt.name());
+        return new WorkerId(shard, receipt.name());
     }
 
     /** The size of its state and message. */
@@ -47,13 +47,13 @@ public record PendingRow(
     /** For a command that needs neither the state nor the message. */
     PendingRow withoutContent() {
         NewWorker name = new NewWorker(receipt.name(), new byte[0], worker.next());
-        return new PendingRow(roster, receipt, operation, name, null, enlistAt, isFollowed, isTerminated, isResumed);
+        return new PendingRow(shard, receipt, operation, name, null, enlistAt, isFollowed, isTerminated, isResumed);
     }
 
     /** This row, given the ids of its worker's last row other than SEND, last TERMINATE and last RESUME; 0 for none. */
     public PendingRow before(long lastHolding, long lastTerminate, long lastResume) {
         return new PendingRow(
-                roster,
+                shard,
                 receipt,
                 operation,
                 worker,

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.outbox;
 
-import dev.dispatch.engine.cluster.Rosters;
+import dev.dispatch.engine.cluster.Shards;
 import dev.dispatch.engine.model.value.WorkerId;
 import java.util.List;
 import java.util.Set;
@@ -10,9 +10,9 @@ import java.util.stream.Collectors;
  * Tells the owners of workers that the outbox has rows for them. Best effort, because each owner also polls. Never
  * blocks. Thread-safe.
  *
- * @param rosters of any kind, because all kinds share the same partitions
+ * @param shards of any kind, because all kinds share the same partitions
  */
-public record RelayNotifier(Rosters rosters) {
+public record RelayNotifier(Shards shards) {
 
     /**
      * The most workers that one wake-up call names. With more, the commit is a fan-out. Its call names no workers, so
@@ -27,8 +27,8 @@ public record RelayNotifier(Rosters rosters) {
     public void wake(Set<WorkerId> targets) {
         targets.stream()
                 .collect(Collectors.groupingBy(
-                        worker -> rosters.owner(worker.roster().key())))
+                        worker -> shards.owner(worker.shard().key())))
                 .forEach((owner, owned) -> owner.ifPresent(
-                        member -> rosters.tell(member, new WakeUp(owned.size() > MAX_NAMED ? List.of() : owned))));
+                        member -> shards.tell(member, new WakeUp(owned.size() > MAX_NAMED ? List.of() : owned))));
     }
 }

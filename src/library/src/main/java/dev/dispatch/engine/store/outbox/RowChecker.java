@@ -57,7 +57,7 @@ final class RowChecker {
                     "Messages for {} ({}) have waited in the outbox for {} s, probably because the mailbox is full; "
                             + "they keep waiting. Check whether the worker is paused or failing",
                     worker.name(),
-                    worker.roster().kind(),
+                    worker.shard().kind(),
                     waitedMillis / 1_000);
         }
     }
@@ -79,7 +79,7 @@ final class RowChecker {
                                 + "such workers wait until a newer version runs, or until you delete these rows",
                         row.operation(),
                         row.worker().name(),
-                        row.roster().kind());
+                        row.shard().kind());
             }
             return false;
         }
@@ -89,7 +89,7 @@ final class RowChecker {
                     "Row {} of dispatch_outbox has a damaged message for {} ({}); the later rows of this worker wait until you correct or delete it",
                     row.receipt().id(),
                     row.worker().name(),
-                    row.roster().kind());
+                    row.shard().kind());
         }
         return !isDamaged;
     }

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store.outbox;
 
-import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.roster.ShardId;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.ApplyOutbox.Result;
 import java.util.LinkedHashMap;
@@ -14,27 +14,27 @@ import org.jspecify.annotations.Nullable;
 /** The rows of one {@link ApplyOutbox}, until their workers have the answer. Not thread-safe. */
 final class SentRows {
 
-    /** Sending rows again is safe, and is needed if their roster has moved or its saves fail. */
+    /** Sending rows again is safe, and is needed if their shard has moved or its saves fail. */
     private static final long MAX_WAIT_MILLIS = 10_000;
 
-    final RosterId roster;
+    final ShardId shard;
     final Map<WorkerId, WorkerRows> workers = new LinkedHashMap<>();
 
     /** The size of all rows of these workers, including those that the command has left out. */
     final long bytes;
 
-    private final Mark from;
+    private final ShardVersion from;
     private final long sentAt;
     private final List<WorkerId> workerOfRow;
     private final CompletableFuture<ApplyOutbox.@Nullable Results> answer;
     private boolean isCollected;
 
     SentRows(
-            RosterId roster,
+            ShardId shard,
             ApplyOutbox command,
             Map<WorkerId, WorkerRows> page,
             CompletableFuture<ApplyOutbox.@Nullable Results> answer) {
-        this.roster = roster;
+        this.shard = shard;
         this.from = command.from();
         this.sentAt = command.now();
         this.workerOfRow = command.changes().stream()
@@ -70,9 +70,9 @@ final class SentRows {
     /**
      * Whether to read these workers again: a save has deleted the applied rows, none were applied, or the time is up.
      *
-     * @param stored the present mark of the roster; null if this instance cannot use the roster now
+     * @param stored the present version of the shard; null if this instance cannot use the shard now
      */
-    boolean isSettled(@Nullable Mark stored, long now) {
+    boolean isSettled(@Nullable ShardVersion stored, long now) {
         if (Math.abs(now - sentAt) >= MAX_WAIT_MILLIS) {
             return true;
         }

@@ -47,7 +47,7 @@ public final class WorkerBackoff {
 
     private final Map<WorkerId, Try> tries = new HashMap<>();
 
-    /** The workers whose rows a roster has not answered in time. They get no rows, which would only add to its load. */
+    /** The workers whose rows a shard has not answered in time. They get no rows, which would only add to its load. */
     final Set<WorkerId> late = new HashSet<>();
 
     private long passEndedAt;

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.sql.Database;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -37,8 +37,8 @@ public final class EndedWorkerCleanup implements FencedTable.Cleanup {
     private final Supplier<Database> connections;
     private final Deque<Pass> passes = new ArrayDeque<>();
 
-    /** The rosters that were loaded at every batch since the latest passes began. */
-    private final Set<RosterId> covered = new HashSet<>();
+    /** The shards that were loaded at every batch since the latest passes began. */
+    private final Set<ShardId> covered = new HashSet<>();
 
     private Map<String, Duration> keptFor = Map.of();
     private int maxKept = MAX_KEPT;
@@ -55,13 +55,13 @@ public final class EndedWorkerCleanup implements FencedTable.Cleanup {
     }
 
     @Override
-    public boolean runBatch(Set<RosterId> loaded, int rows, long now) {
+    public boolean runBatch(Set<ShardId> loaded, int rows, long now) {
         Map<String, List<Integer>> keys = loaded.stream()
-                .collect(Collectors.groupingBy(RosterId::kind, Collectors.mapping(RosterId::key, Collectors.toList())));
+                .collect(Collectors.groupingBy(ShardId::kind, Collectors.mapping(ShardId::key, Collectors.toList())));
         covered.retainAll(loaded);
-        // Clean a new roster at once, because a roster that moves often could miss every periodic pass
-        boolean hasMissedRosters = passes.isEmpty() && !covered.containsAll(loaded);
-        if (hasMissedRosters || Math.abs(now - startedAt) > INTERVAL_MILLIS) {
+        // Clean a new shard at once, because a shard that moves often could miss every periodic pass
+        boolean hasMissedShards = passes.isEmpty() && !covered.containsAll(loaded);
+        if (hasMissedShards || Math.abs(now - startedAt) > INTERVAL_MILLIS) {
             startedAt = now;
             covered.addAll(loaded);
             passes.clear();

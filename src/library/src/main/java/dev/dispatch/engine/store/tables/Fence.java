@@ -3,7 +3,7 @@ package dev.dispatch.engine.store.tables;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.tables.FencedTable.Outcome;
 import dev.dispatch.engine.store.tables.FencedTable.StaleEpoch;
-import dev.dispatch.engine.store.tables.FencedTable.StaleMark;
+import dev.dispatch.engine.store.tables.FencedTable.StaleVersion;
 import java.sql.SQLException;
 import java.util.Optional;
 
@@ -12,7 +12,7 @@ import java.util.Optional;
  * round trip.
  */
 final class Fence {
-    static final String STALE_MARK = "Dispatch refuses a save with a stale mark";
+    static final String STALE_VERSION = "Dispatch refuses a save with a stale version";
     static final String STALE_EPOCH = "Dispatch refuses a save with a stale epoch";
 
     private static final String UNDEFINED_OBJECT = "42704";
@@ -37,6 +37,6 @@ final class Fence {
         if (message.contains(STALE_EPOCH)) {
             return Optional.of(new StaleEpoch());
         }
-        return message.contains(STALE_MARK) ? Optional.of(new StaleMark()) : Optional.empty();
+        return message.contains(STALE_VERSION) ? Optional.of(new StaleVersion()) : Optional.empty();
     }
 }

@@ -1,10 +1,10 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.Shard;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.RejectedWorker;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.StoreException;
@@ -28,7 +28,7 @@ public interface FencedTable {
     long ENDS_MILLIS = 3_600_000;
 
     /** A worker with its place in a table. */
-    record Row(RosterId roster, WorkerSnapshot worker) {}
+    record Row(ShardId shard, WorkerSnapshot worker) {}
 
     /** What came of a {@link #commit}. Unless it is {@link Committed}, nothing was written. */
     sealed interface Outcome {}
@@ -38,19 +38,19 @@ public interface FencedTable {
     /** The member list has another epoch. */
     record StaleEpoch() implements Outcome {}
 
-    /** The store has another mark for at least one of the rosters. */
-    record StaleMark() implements Outcome {}
+    /** The store has another version for at least one of the shards. */
+    record StaleVersion() implements Outcome {}
 
     /** The database refuses these rows. */
-    record Rejected(Map<RosterId, List<RejectedWorker>> rows) implements Outcome {}
+    record Rejected(Map<ShardId, List<RejectedWorker>> rows) implements Outcome {}
 
     /** Work that no save depends on. The save loop runs it in small batches, after its saves. */
     interface Cleanup {
         /**
-         * Deletes at most so many expired rows, and returns whether work is left. {@code loaded} are the rosters of
-         * this instance.
+         * Deletes at most so many expired rows, and returns whether work is left. {@code loaded} are the shards of this
+         * instance.
          */
-        boolean runBatch(Set<RosterId> loaded, int rows, long now);
+        boolean runBatch(Set<ShardId> loaded, int rows, long now);
     }
 
     Database database();
@@ -58,14 +58,14 @@ public interface FencedTable {
     /** Creates or upgrades the tables, or refuses the store. Called again after each failure. */
     void open();
 
-    /** Whether this instance, which owns these rosters, creates a deleted file again. Only one instance may. */
-    boolean createsFile(Set<RosterId> own);
+    /** Whether this instance, which owns these shards, creates a deleted file again. Only one instance may. */
+    boolean createsFile(Set<ShardId> own);
 
     /** How many rows to save at once. */
     int batchSize();
 
     /** The latest worker of a name, alive or not. */
-    Optional<WorkerSnapshot> find(RosterId roster, String name);
+    Optional<WorkerSnapshot> find(ShardId shard, String name);
 
     List<Cleanup> cleanups();
 
@@ -85,18 +85,18 @@ public interface FencedTable {
         return old.isAlive() && (!next.isAlive() || byAge.compare(next, old) >= 0);
     }
 
-    /** The committed mark of each of these rosters; {@link Mark#NONE} if the store has none. */
-    Map<RosterId, Mark> marks(Set<RosterId> rosters);
+    /** The committed version of each of these shards; {@link ShardVersion#NONE} if the store has none. */
+    Map<ShardId, ShardVersion> versions(Set<ShardId> shards);
 
     /**
-     * Fills empty rosters with their workers and messages. Holds the workers that must wait for their rows of the
-     * outbox. Passes on complete rosters after each page, perhaps none. The receiver may use this table. The pages need
-     * not be consistent, because the first save of a roster checks its mark.
+     * Fills empty shards with their workers and messages. Holds the workers that must wait for their rows of the
+     * outbox. Passes on complete shards after each page, perhaps none. The receiver may use this table. The pages need
+     * not be consistent, because the first save of a shard checks its version.
      */
-    void fill(Map<RosterId, WorkerRoster> empty, long now, Consumer<Map<RosterId, WorkerRoster>> receiver);
+    void fill(Map<ShardId, Shard> empty, long now, Consumer<Map<ShardId, Shard>> receiver);
 
-    /** Estimates the heap for a roster without loading it. */
-    long heapBytes(RosterId roster);
+    /** Estimates the heap for a shard without loading it. */
+    long heapBytes(ShardId shard);
 
     /**
      * Writes all checkpoints in one transaction, or none. After a {@link StoreException}, the transaction may have
@@ -105,5 +105,5 @@ public interface FencedTable {
      * @param epoch the epoch that the member list must have at the commit; 0 if there is no list
      * @param now the time of the end for living rows whose worker is missing in a full checkpoint
      */
-    Outcome commit(long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now);
+    Outcome commit(long epoch, Map<ShardId, ShardCheckpoint> checkpoints, long now);
 }

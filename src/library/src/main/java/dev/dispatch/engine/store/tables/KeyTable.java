@@ -2,7 +2,7 @@ package dev.dispatch.engine.store.tables;
 
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.Upsert;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
@@ -28,7 +28,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * The rows of {@code dispatch_keys}. A row is found by a digest of the name and the key. So keys compare exactly in
  * each database, and a long key fits into an index of MySQL.
  *
- * <p>A week of idempotency keys would fill the heap, so a roster keeps a key only until this table has it.
+ * <p>A week of idempotency keys would fill the heap, so a shard keeps a key only until this table has it.
  */
 public final class KeyTable {
 
@@ -45,7 +45,7 @@ public final class KeyTable {
 
         static Id of(PendingRow row) {
             Message message = Objects.requireNonNull(row.message());
-            return of(row.roster().kind(), message.name(), Objects.requireNonNull(message.key()));
+            return of(row.shard().kind(), message.name(), Objects.requireNonNull(message.key()));
         }
 
         static Id of(String kind, String name, String key) {
@@ -110,7 +110,7 @@ public final class KeyTable {
         static final long GRACE_MILLIS = 600_000;
 
         @Override
-        public boolean runBatch(Set<RosterId> loaded, int rows, long now) {
+        public boolean runBatch(Set<ShardId> loaded, int rows, long now) {
             Database database = connections.get();
             long time = now - GRACE_MILLIS;
             // Even a deletion without rows would lock the file of SQLite

@@ -4,7 +4,7 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.engine.model.query.SearchText;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.sql.Upsert;
@@ -48,18 +48,18 @@ final class MessageTable {
     static final String HEAP_BYTES =
             "%s + %s + octet_length(name) + coalesce(octet_length(failure), 0)".formatted(Message.FIXED_BYTES, BYTES);
 
-    /** What {@link RosterPages} reads for a load. The bodies of dead letters stay in the store. */
+    /** What {@link ShardPages} reads for a load. The bodies of dead letters stay in the store. */
     static final String LOADED_COLUMNS = COLUMNS.replace(
             "body", "%1$s AS bytes, CASE WHEN %1$s BETWEEN 1 AND :bytes THEN body END AS body".formatted(BYTES));
 
     private MessageTable() {}
 
-    static @Nullable Object[] write(RosterId roster, Envelope envelope) {
+    static @Nullable Object[] write(ShardId shard, Envelope envelope) {
         Message message = envelope.message();
         return new @Nullable Object[] {
             message.id().toString(),
-            roster.kind(),
-            roster.key(),
+            shard.kind(),
+            shard.key(),
             envelope.position(),
             message.name(),
             envelope.status().name(),
@@ -112,16 +112,16 @@ final class MessageTable {
         }
     }
 
-    /** The removals that would delete all stored messages of a roster. */
-    static List<RemovedMessage> removalsOfAll(Database database, RosterId roster) {
+    /** The removals that would delete all stored messages of a shard. */
+    static List<RemovedMessage> removalsOfAll(Database database, ShardId shard) {
         return database.query(jdbc -> jdbc.query(
                 "SELECT name, id FROM dispatch_messages WHERE kind = ? AND roster = ?",
                 (row, index) -> new RemovedMessage(row.getString("name"), readId(row)),
-                roster.kind(),
-                roster.key()));
+                shard.kind(),
+                shard.key()));
     }
 
-    /** The rosters of the dead letters whose JSON may contain a text, by their ids. */
+    /** The shards of the dead letters whose JSON may contain a text, by their ids. */
     static Map<UUID, Integer> findDeadLetters(Database database, String kind, SearchText text) {
         List<Object> values = new ArrayList<>(List.of(kind));
         String select = "SELECT roster, id FROM dispatch_messages WHERE kind = ? AND status IN ('DEAD', 'UNCHECKED')"

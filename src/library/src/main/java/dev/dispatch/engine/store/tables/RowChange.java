@@ -4,9 +4,9 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Erasure;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.FollowUp;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.sql.Database;
@@ -74,33 +74,33 @@ record RowChange(WorkerId worker, Statement statement, long bytes, Supplier<@Nul
 
     /**
      * For a full checkpoint, this reads what the store has. That needs no lock: if another save follows the read, the
-     * mark is stale.
+     * version is stale.
      */
-    static List<RowChange> of(Database database, RosterId roster, RosterCheckpoint checkpoint, long now) {
+    static List<RowChange> of(Database database, ShardId shard, ShardCheckpoint checkpoint, long now) {
         List<RowChange> changes = new ArrayList<>();
         for (Erasure erasure : checkpoint.mail().erasures()) {
-            changes.add(new RowChange(new WorkerId(roster, erasure.name()), Statement.ERASE_WORKER, 0, () ->
-                    new @Nullable Object[] {roster.kind(), roster.key(), erasure.name()}));
+            changes.add(new RowChange(new WorkerId(shard, erasure.name()), Statement.ERASE_WORKER, 0, () ->
+                    new @Nullable Object[] {shard.kind(), shard.key(), erasure.name()}));
         }
-        changes.addAll(ofWorkers(database, roster, checkpoint, now));
-        for (RemovedMessage message : removals(database, roster, checkpoint)) {
-            changes.add(new RowChange(new WorkerId(roster, message.name()), Statement.DELETE_MESSAGE, 0, () ->
+        changes.addAll(ofWorkers(database, shard, checkpoint, now));
+        for (RemovedMessage message : removals(database, shard, checkpoint)) {
+            changes.add(new RowChange(new WorkerId(shard, message.name()), Statement.DELETE_MESSAGE, 0, () ->
                     new @Nullable Object[] {message.id().toString()}));
         }
         for (Envelope envelope : checkpoint.mail().messages()) {
             changes.add(new RowChange(
-                    new WorkerId(roster, envelope.name()),
+                    new WorkerId(shard, envelope.name()),
                     envelope.message().hasBody() ? Statement.SAVE_MESSAGE : Statement.SAVE_MESSAGE_WITHOUT_BODY,
                     envelope.message().heapBytes() + envelope.failure().length(),
-                    () -> MessageTable.write(roster, envelope)));
+                    () -> MessageTable.write(shard, envelope)));
         }
         for (UsedKey key : checkpoint.mail().keys()) {
             changes.add(new RowChange(
-                    new WorkerId(roster, key.name()), Statement.SAVE_KEY, 0, () -> KeyTable.write(roster.kind(), key)));
+                    new WorkerId(shard, key.name()), Statement.SAVE_KEY, 0, () -> KeyTable.write(shard.kind(), key)));
         }
         for (FollowUp followUp : checkpoint.mail().followUps()) {
             changes.add(new RowChange(
-                    new WorkerId(roster, followUp.name()),
+                    new WorkerId(shard, followUp.name()),
                     Statement.ADD_FOLLOW_UP,
                     followUp.row().heapBytes(),
                     () -> OutboxColumns.write(followUp.row())));
@@ -109,17 +109,17 @@ record RowChange(WorkerId worker, Statement statement, long bytes, Supplier<@Nul
     }
 
     private static Collection<RowChange> ofWorkers(
-            Database database, RosterId roster, RosterCheckpoint checkpoint, long now) {
+            Database database, ShardId shard, ShardCheckpoint checkpoint, long now) {
         Map<String, RowChange> byName = new TreeMap<>();
         if (checkpoint.isFull()) {
             List<String> living = database.query(jdbc -> jdbc.query(
                     "SELECT name FROM dispatch_workers" + LIVING,
                     (row, index) -> row.getString(1),
-                    roster.kind(),
-                    roster.key()));
+                    shard.kind(),
+                    shard.key()));
             for (String name : living) {
-                byName.put(name, new RowChange(new WorkerId(roster, name), Statement.END_WORKER, 0, () ->
-                        new @Nullable Object[] {now, roster.kind(), roster.key(), name}));
+                byName.put(name, new RowChange(new WorkerId(shard, name), Statement.END_WORKER, 0, () ->
+                        new @Nullable Object[] {now, shard.kind(), shard.key(), name}));
             }
             checkpoint.skipped().forEach(byName::remove);
         }
@@ -127,21 +127,21 @@ record RowChange(WorkerId worker, Statement statement, long bytes, Supplier<@Nul
             byName.put(
                     worker.name(),
                     new RowChange(
-                            new WorkerId(roster, worker.name()),
+                            new WorkerId(shard, worker.name()),
                             Statement.SAVE_WORKER,
                             worker.entry().state().length,
-                            () -> WorkerColumn.write(roster, worker)));
+                            () -> WorkerColumn.write(shard, worker)));
         }
         return byName.values();
     }
 
-    private static List<RemovedMessage> removals(Database database, RosterId roster, RosterCheckpoint checkpoint) {
+    private static List<RemovedMessage> removals(Database database, ShardId shard, ShardCheckpoint checkpoint) {
         if (!checkpoint.isFull()) {
             return checkpoint.mail().removed();
         }
         Set<String> skipped = Set.copyOf(checkpoint.skipped());
         Set<UUID> kept = checkpoint.mail().messages().stream().map(Envelope::id).collect(Collectors.toSet());
-        return MessageTable.removalsOfAll(database, roster).stream()
+        return MessageTable.removalsOfAll(database, shard).stream()
                 .filter(message -> !skipped.contains(message.name()) && !kept.contains(message.id()))
                 .toList();
     }

@@ -3,9 +3,9 @@ package dev.dispatch.engine.store.tables;
 import dev.dispatch.engine.model.mailbox.Erasure;
 import dev.dispatch.engine.model.query.NameFilter;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.RejectedWorker;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.Dialect;
@@ -18,7 +18,7 @@ import dev.dispatch.engine.store.tables.FencedTable.Committed;
 import dev.dispatch.engine.store.tables.FencedTable.Outcome;
 import dev.dispatch.engine.store.tables.FencedTable.Rejected;
 import dev.dispatch.engine.store.tables.FencedTable.StaleEpoch;
-import dev.dispatch.engine.store.tables.FencedTable.StaleMark;
+import dev.dispatch.engine.store.tables.FencedTable.StaleVersion;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -33,7 +33,7 @@ import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transaction of one {@link FencedTable#commit}. It moves the marks, writes the rows, and checks the epoch. The
+ * The transaction of one {@link FencedTable#commit}. It moves the versions, writes the rows, and checks the epoch. The
  * epoch comes last, so a long save does not delay a change of the member list.
  *
  * <p>The database ends a save that is idle for 3 s. Otherwise the locks of a frozen owner would block the takeover.
@@ -50,7 +50,7 @@ final class SaveTransaction {
     private final String cluster;
     private final long epoch;
     private final long now;
-    private final List<MarkTable.Move> moves = new ArrayList<>();
+    private final List<VersionTable.Move> moves = new ArrayList<>();
     private final List<RowChange> changes = new ArrayList<>();
 
     /** Each with its kind. */
@@ -63,21 +63,21 @@ final class SaveTransaction {
         this.now = now;
     }
 
-    /** Adds the compare-and-set of a checkpoint. Rosters must come in their order. */
-    void addMark(RosterId roster, RosterCheckpoint checkpoint) {
-        moves.add(new MarkTable.Move(roster.kind(), roster.key(), checkpoint.from(), checkpoint.to()));
+    /** Adds the compare-and-set of a checkpoint. Shards must come in their order. */
+    void addVersion(ShardId shard, ShardCheckpoint checkpoint) {
+        moves.add(new VersionTable.Move(shard.kind(), shard.key(), checkpoint.from(), checkpoint.to()));
     }
 
-    /** Adds the workers, mail and receipts of a checkpoint. Rosters must come in their order. */
-    void addRows(RosterId roster, RosterCheckpoint checkpoint) {
-        changes.addAll(RowChange.of(database, roster, checkpoint, now));
-        checkpoint.receipts().forEach(receipt -> receipts.put(receipt, roster.kind()));
+    /** Adds the workers, mail and receipts of a checkpoint. Shards must come in their order. */
+    void addRows(ShardId shard, ShardCheckpoint checkpoint) {
+        changes.addAll(RowChange.of(database, shard, checkpoint, now));
+        checkpoint.receipts().forEach(receipt -> receipts.put(receipt, shard.kind()));
         // By their ids, because a deletion by name would wait for the rows of open transactions in MySQL
         checkpoint.mail().erasures().stream()
                 .map(Erasure::name)
                 .gather(Gatherers.windowFixed(NameFilter.SHORT_LIST))
                 .forEach(names ->
-                        receipts.putAll(new OutboxTable(database).newestRows(roster.kind(), names, Integer.MAX_VALUE)));
+                        receipts.putAll(new OutboxTable(database).newestRows(shard.kind(), names, Integer.MAX_VALUE)));
     }
 
     Outcome run() {
@@ -114,7 +114,7 @@ final class SaveTransaction {
         Dialect dialect = database.dialect();
         boolean hasFence = dialect.equals(Dialects.POSTGRESQL);
         AtomicLong moved = new AtomicLong();
-        MarkTable.move(dialect, pipeline, moves, moved::addAndGet);
+        VersionTable.move(dialect, pipeline, moves, moved::addAndGet);
         write(pipeline, rows);
         if (!receipts.isEmpty()) {
             OutboxTable.delete(dialect, pipeline, receipts);
@@ -132,7 +132,7 @@ final class SaveTransaction {
         if (storedEpoch.get() != epoch) {
             return new StaleEpoch();
         }
-        return moved.get() == moves.size() ? new Committed() : new StaleMark();
+        return moved.get() == moves.size() ? new Committed() : new StaleVersion();
     }
 
     /** The last chunk may stay in the pipeline. */
@@ -170,8 +170,8 @@ final class SaveTransaction {
         if (reasons.isEmpty()) {
             throw failure;
         }
-        Map<RosterId, List<RejectedWorker>> rows = new HashMap<>();
-        reasons.forEach((row, reason) -> rows.computeIfAbsent(row.roster(), roster -> new ArrayList<>())
+        Map<ShardId, List<RejectedWorker>> rows = new HashMap<>();
+        reasons.forEach((row, reason) -> rows.computeIfAbsent(row.shard(), shard -> new ArrayList<>())
                 .add(new RejectedWorker(row.name(), reason)));
         return new Rejected(rows);
     }

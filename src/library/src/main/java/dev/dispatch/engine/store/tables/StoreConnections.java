@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The ways in which an instance reaches its store. They use separate connections, so that a long save delays neither a
  * heartbeat nor a lookup. None of them connects before it is used.
  *
- * @param saves loads and saves rosters, and reads the outbox
+ * @param saves loads and saves shards, and reads the outbox
  * @param heartbeats serves the {@link InstanceTable}, with a short timeout. The {@link PauseTable} uses this open
  *     connection too, because the server may be full in an incident
  * @param lookups serves the {@link StoreReader}, and counts the dead rows of the outbox

@@ -6,7 +6,7 @@ import dev.dispatch.engine.model.query.Paging;
 import dev.dispatch.engine.model.query.Paging.Page;
 import dev.dispatch.engine.model.query.SearchText;
 import dev.dispatch.engine.model.query.Selection;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.StoreException;
@@ -65,9 +65,8 @@ public final class StoreReader {
      *
      * @throws WorkersUnavailableException if the database fails, or does not answer within 10 s
      */
-    public Optional<WorkerSnapshot> findEnded(String kind, int roster, String name, long since) {
-        Supplier<Optional<WorkerSnapshot>> query =
-                () -> new WorkerQueries(pooled).find(new RosterId(kind, roster), name);
+    public Optional<WorkerSnapshot> findEnded(String kind, int shard, String name, long since) {
+        Supplier<Optional<WorkerSnapshot>> query = () -> new WorkerQueries(pooled).find(new ShardId(kind, shard), name);
         // A database may refuse NUL as a parameter
         return name.contains("\0")
                 ? Optional.empty()
@@ -120,14 +119,14 @@ public final class StoreReader {
                 : lookUp(lookups, () -> database.query(jdbc -> MessageTable.findBodies(jdbc, messages)));
     }
 
-    /** By roster, the ids of the dead letters whose JSON contains a text. Fails as {@link #findEnded} does. */
+    /** By shard, the ids of the dead letters whose JSON contains a text. Fails as {@link #findEnded} does. */
     public Map<Integer, Set<UUID>> searchDeadLetters(String kind, SearchText text) {
-        Map<UUID, Integer> rosters = lookUp(lookups, () -> MessageTable.findDeadLetters(database, kind, text));
-        return rosters.keySet().stream()
+        Map<UUID, Integer> shards = lookUp(lookups, () -> MessageTable.findDeadLetters(database, kind, text));
+        return shards.keySet().stream()
                 .gather(Gatherers.windowFixed(READ_ROWS))
                 .flatMap(ids ->
                         lookUp(lookups, () -> MessageTable.filterByBody(database, ids, text.jsonMatcher())).stream())
-                .collect(Collectors.groupingBy(id -> Objects.requireNonNull(rosters.get(id)), Collectors.toSet()));
+                .collect(Collectors.groupingBy(id -> Objects.requireNonNull(shards.get(id)), Collectors.toSet()));
     }
 
     /**

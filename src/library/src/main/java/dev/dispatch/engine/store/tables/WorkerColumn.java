@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.WorkerEntry;
@@ -56,8 +56,9 @@ import org.jspecify.annotations.Nullable;
  */
 enum WorkerColumn {
     // The primary key
-    KIND(row -> row.roster.kind()),
-    ROSTER(row -> row.roster.key()),
+    KIND(row -> row.shard.kind()),
+    /** The key of the shard. */
+    ROSTER(row -> row.shard.key()),
     NAME(row -> row.worker.name()),
 
     // The state
@@ -114,7 +115,7 @@ enum WorkerColumn {
 
     /** What the values of one row are taken from. */
     private record Source(
-            RosterId roster,
+            ShardId shard,
             WorkerSnapshot worker,
             WorkerEntry entry,
             WorkerEntry.@Nullable Failure failure,
@@ -131,10 +132,10 @@ enum WorkerColumn {
     }
 
     /** Returns the values of all columns, in their order. */
-    static @Nullable Object[] write(RosterId roster, WorkerSnapshot worker) {
+    static @Nullable Object[] write(ShardId shard, WorkerSnapshot worker) {
         WorkerEntry entry = worker.entry();
         String state = new String(entry.state(), StandardCharsets.UTF_8);
-        Source source = new Source(roster, worker, entry, entry.failure(), state, QueryableJson.of(state));
+        Source source = new Source(shard, worker, entry, entry.failure(), state, QueryableJson.of(state));
         @Nullable Object[] values = new Object[ALL.size()];
         for (int index = 0; index < values.length; index++) {
             values[index] = ALL.get(index).value.apply(source);

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.cluster.Rosters;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.cluster.Shards;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
@@ -63,7 +63,7 @@ public record WorkerImport<S>(StoreImport<S> source, Function<S, byte[]> encoder
     }
 
     private final class Session implements StoreImport.Store, StoreImport.Target<S> {
-        private final ToIntFunction<String> rosterKeys = Rosters.keysWithoutMember();
+        private final ToIntFunction<String> shardKeys = Shards.keysWithoutMember();
         private final Database database;
         private final JdbcTemplate jdbc;
 
@@ -95,7 +95,7 @@ public record WorkerImport<S>(StoreImport<S> source, Function<S, byte[]> encoder
         @Override
         public boolean contains(String name) {
             String select = "SELECT 1 FROM dispatch_workers WHERE kind = ? AND roster = ? AND name = ?";
-            return !jdbc.queryForList(select, source.kind(), rosterKeys.applyAsInt(name), name)
+            return !jdbc.queryForList(select, source.kind(), shardKeys.applyAsInt(name), name)
                     .isEmpty();
         }
 
@@ -103,8 +103,8 @@ public record WorkerImport<S>(StoreImport<S> source, Function<S, byte[]> encoder
         public void add(List<StoreImport.Row<S>> workers) {
             List<@Nullable Object[]> rows = new ArrayList<>();
             for (StoreImport.Row<S> worker : workers) {
-                RosterId roster = new RosterId(source.kind(), rosterKeys.applyAsInt(worker.name()));
-                rows.add(WorkerColumn.write(roster, snapshot(worker)));
+                ShardId shard = new ShardId(source.kind(), shardKeys.applyAsInt(worker.name()));
+                rows.add(WorkerColumn.write(shard, snapshot(worker)));
             }
             StatementPipeline pipeline = new StatementPipeline(database.dialect(), jdbc);
             database.dialect().insert(pipeline, WorkerColumn.UPSERT, rows);

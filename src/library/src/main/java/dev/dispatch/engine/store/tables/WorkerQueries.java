@@ -3,7 +3,7 @@ package dev.dispatch.engine.store.tables;
 import static dev.dispatch.engine.store.tables.WorkerColumn.UPSERT;
 
 import dev.dispatch.engine.model.query.NameFilter;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.Dialect;
@@ -40,11 +40,11 @@ public final class WorkerQueries {
     }
 
     /** The latest worker of a name, alive or not. */
-    Optional<WorkerSnapshot> find(RosterId roster, String name) {
+    Optional<WorkerSnapshot> find(ShardId shard, String name) {
         String select = UPSERT.select() + "WHERE kind = ? AND roster = ? AND name = ?";
         return database
                 .query(jdbc ->
-                        jdbc.query(select, (row, index) -> WorkerColumn.read(row), roster.kind(), roster.key(), name))
+                        jdbc.query(select, (row, index) -> WorkerColumn.read(row), shard.kind(), shard.key(), name))
                 .stream()
                 .findFirst();
     }
@@ -54,7 +54,7 @@ public final class WorkerQueries {
         String select = "SELECT kind FROM dispatch_workers WHERE kind > ? AND ended_at IS NULL ORDER BY kind"
                 + database.dialect().limit(1);
         List<String> kinds = new ArrayList<>();
-        List<String> next = List.of(RosterPages.BEFORE_TEXTS);
+        List<String> next = List.of(ShardPages.BEFORE_TEXTS);
         while (!next.isEmpty()) {
             String after = next.getFirst();
             next = database.queryByIndex(jdbc -> jdbc.query(select, (row, index) -> row.getString(1), after));

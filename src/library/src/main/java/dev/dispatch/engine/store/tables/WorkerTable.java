@@ -2,11 +2,11 @@ package dev.dispatch.engine.store.tables;
 
 import static dev.dispatch.engine.store.tables.WorkerColumn.TABLE;
 
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.roster.CallTimes;
-import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.value.Mark;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.roster.ShardId;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.pool.EmbeddedDatabaseCheck;
@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The tables of workers and their mail, as the save loop uses them. {@link WorkerRowLoader} loads rosters, and
+ * The tables of workers and their mail, as the save loop uses them. {@link WorkerRowLoader} loads shards, and
  * {@link SaveTransaction} saves them. Every method can throw a {@link StoreException}. Not thread-safe.
  */
 public class WorkerTable implements FencedTable {
@@ -51,7 +51,7 @@ public class WorkerTable implements FencedTable {
     private boolean wasOpened;
 
     /** Null unless {@link #isolate} was called. */
-    private @Nullable Map<RosterId, Mark> isolatedMarks;
+    private @Nullable Map<ShardId, ShardVersion> isolatedVersions;
 
     /** Does not connect. */
     public WorkerTable(WorkerSchema schema, String cluster) {
@@ -133,10 +133,10 @@ public class WorkerTable implements FencedTable {
         return false;
     }
 
-    /** Each kind has a roster with the key 0, and one instance owns all of those. */
+    /** Each kind has a shard with the key 0, and one instance owns all of those. */
     @Override
-    public boolean createsFile(Set<RosterId> own) {
-        return own.stream().anyMatch(roster -> roster.key() == 0);
+    public boolean createsFile(Set<ShardId> own) {
+        return own.stream().anyMatch(shard -> shard.key() == 0);
     }
 
     @Override
@@ -145,33 +145,33 @@ public class WorkerTable implements FencedTable {
     }
 
     /**
-     * Keeps the marks in memory, so that tests that share a database and kinds do not fence each other. Must precede
+     * Keeps the versions in memory, so that tests that share a database and kinds do not fence each other. Must precede
      * the first load.
      */
     public void isolate() {
-        isolatedMarks = new HashMap<>();
+        isolatedVersions = new HashMap<>();
     }
 
     @Override
-    public Map<RosterId, Mark> marks(Set<RosterId> rosters) {
-        Map<RosterId, Mark> stored = isolatedMarks != null
-                ? isolatedMarks
-                : MarkTable.read(database, rosters.stream().map(RosterId::kind).collect(Collectors.toSet()));
-        return rosters.stream().collect(Collectors.toMap(id -> id, id -> stored.getOrDefault(id, Mark.NONE)));
+    public Map<ShardId, ShardVersion> versions(Set<ShardId> shards) {
+        Map<ShardId, ShardVersion> stored = isolatedVersions != null
+                ? isolatedVersions
+                : VersionTable.read(database, shards.stream().map(ShardId::kind).collect(Collectors.toSet()));
+        return shards.stream().collect(Collectors.toMap(id -> id, id -> stored.getOrDefault(id, ShardVersion.NONE)));
     }
 
     @Override
-    public Outcome commit(long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now) {
-        Map<RosterId, Mark> isolated = isolatedMarks;
+    public Outcome commit(long epoch, Map<ShardId, ShardCheckpoint> checkpoints, long now) {
+        Map<ShardId, ShardVersion> isolated = isolatedVersions;
         SaveTransaction commit = new SaveTransaction(database, kinds.cluster(), epoch, now);
-        for (Map.Entry<RosterId, RosterCheckpoint> roster : new TreeMap<>(checkpoints).entrySet()) {
-            RosterCheckpoint checkpoint = roster.getValue();
+        for (Map.Entry<ShardId, ShardCheckpoint> shard : new TreeMap<>(checkpoints).entrySet()) {
+            ShardCheckpoint checkpoint = shard.getValue();
             if (isolated == null) {
-                commit.addMark(roster.getKey(), checkpoint);
-            } else if (!checkpoint.from().equals(isolated.getOrDefault(roster.getKey(), Mark.NONE))) {
-                return new StaleMark();
+                commit.addVersion(shard.getKey(), checkpoint);
+            } else if (!checkpoint.from().equals(isolated.getOrDefault(shard.getKey(), ShardVersion.NONE))) {
+                return new StaleVersion();
             }
-            commit.addRows(roster.getKey(), checkpoint);
+            commit.addRows(shard.getKey(), checkpoint);
         }
         Outcome outcome = embedded.run(commit);
         if (isolated != null && outcome instanceof Committed) {
@@ -181,17 +181,17 @@ public class WorkerTable implements FencedTable {
     }
 
     @Override
-    public Optional<WorkerSnapshot> find(RosterId roster, String name) {
-        return queries.find(roster, name);
+    public Optional<WorkerSnapshot> find(ShardId shard, String name) {
+        return queries.find(shard, name);
     }
 
     @Override
-    public void fill(Map<RosterId, WorkerRoster> empty, long now, Consumer<Map<RosterId, WorkerRoster>> receiver) {
+    public void fill(Map<ShardId, Shard> empty, long now, Consumer<Map<ShardId, Shard>> receiver) {
         pages.fill(empty, now, receiver);
     }
 
     @Override
-    public long heapBytes(RosterId roster) {
-        return pages.heapBytes(roster);
+    public long heapBytes(ShardId shard) {
+        return pages.heapBytes(shard);
     }
 }

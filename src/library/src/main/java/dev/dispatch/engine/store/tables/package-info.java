@@ -3,7 +3,7 @@
  * the save loop uses.
  *
  * <ul>
- *   <li>{@link SaveTransaction} writes a save, and {@link WorkerRowLoader} reads rosters.
+ *   <li>{@link SaveTransaction} writes a save, and {@link WorkerRowLoader} reads shards.
  *   <li>{@link WorkerColumn} maps a worker to its row, and says how to add a column. {@link WorkerSchema} creates and
  *       upgrades the tables.
  *   <li>{@link StoreReader} and {@link KeyLookups} look up what only the store knows.

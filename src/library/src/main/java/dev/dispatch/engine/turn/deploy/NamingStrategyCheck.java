@@ -1,7 +1,7 @@
 package dev.dispatch.engine.turn.deploy;
 
-import dev.dispatch.engine.cluster.Rosters;
-import dev.dispatch.engine.cluster.protocol.RosterQuery;
+import dev.dispatch.engine.cluster.Shards;
+import dev.dispatch.engine.cluster.protocol.ShardQuery;
 import dev.dispatch.engine.model.query.Search;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.turn.WorkerKind;
@@ -26,13 +26,13 @@ public final class NamingStrategyCheck {
 
     /**
      * Checks a sample from the store, or else from the other instances. Must be called before this instance loads
-     * rosters.
+     * shards.
      */
-    public static void run(WorkerKind<?> kind, Rosters rosters, boolean hasOthers, Optional<WorkerStore> store) {
-        // The others answer late while their rosters move, as when several instances start together
+    public static void run(WorkerKind<?> kind, Shards shards, boolean hasOthers, Optional<WorkerStore> store) {
+        // The others answer late while their shards move, as when several instances start together
         List<byte[]> states = store.filter(opened -> opened.status().failure() == null)
                 .map(opened -> opened.sampleStates(kind.name()))
-                .orElseGet(() -> hasOthers ? sample(rosters) : List.of());
+                .orElseGet(() -> hasOthers ? sample(shards) : List.of());
         List<String> mismatches = states.stream()
                 .map(state -> kind.codec().namingMismatch(state))
                 .filter(Objects::nonNull)
@@ -44,10 +44,10 @@ public final class NamingStrategyCheck {
         }
     }
 
-    /** One state of each roster; none if the rosters do not answer soon. */
-    private static List<byte[]> sample(Rosters rosters) {
-        return rosters
-                .submit(rosters.all(), new RosterQuery.FindHits(Search.forFirstWorkers(1)))
+    /** One state of each shard; none if the shards do not answer soon. */
+    private static List<byte[]> sample(Shards shards) {
+        return shards
+                .submit(shards.all(), new ShardQuery.FindHits(Search.forFirstWorkers(1)))
                 .toCompletableFuture()
                 .completeOnTimeout(Map.of(), 2, TimeUnit.SECONDS)
                 .exceptionally(failure -> {

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.turn.deploy;
 
-import dev.dispatch.engine.cluster.RosterClient;
+import dev.dispatch.engine.cluster.ShardClient;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.schedule.DeadlineCheck;
@@ -36,11 +36,11 @@ public final class ScheduleReview<S> {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private final WorkerKind<S> kind;
-    private final RosterClient rosters;
+    private final ShardClient shards;
     private final WallClock clock;
     private final Set<Integer> reviewed = new HashSet<>();
 
-    /** The rosters that may have deadlines from before the clock was set back. */
+    /** The shards that may have deadlines from before the clock was set back. */
     private final Set<Integer> unchecked = new HashSet<>();
 
     private List<UUID> processes = List.of();
@@ -55,14 +55,14 @@ public final class ScheduleReview<S> {
         String firstFailure = "";
     }
 
-    public ScheduleReview(WorkerKind<S> kind, RosterClient rosters, WallClock clock) {
+    public ScheduleReview(WorkerKind<S> kind, ShardClient shards, WallClock clock) {
         this.kind = kind;
-        this.rosters = rosters;
+        this.shards = shards;
         this.clock = clock;
     }
 
     /**
-     * Reviews the rosters that need it. Must be called every few seconds.
+     * Reviews the shards that need it. Must be called every few seconds.
      *
      * @param present the processes of the instances with this kind, the youngest last
      */
@@ -90,7 +90,7 @@ public final class ScheduleReview<S> {
             log.debug("Could not review the schedules of {}; retrying", kind.name(), e);
         }
         report(findings);
-        // The check follows in the next run, when the results with the wrong time have reached their rosters
+        // The check follows in the next run, when the results with the wrong time have reached their shards
         int steps = clock.stepsBack();
         if (steps != clockSteps) {
             clockSteps = steps;
@@ -100,7 +100,7 @@ public final class ScheduleReview<S> {
 
     /** Returns false if a worker has changed meanwhile, and needs another review. */
     private boolean review(int key, boolean appliesDeploy, Findings findings) {
-        return rosters.pages(key)
+        return shards.pages(key)
                         .filter(page -> !review(key, page, appliesDeploy, findings))
                         .count()
                 == 0;
@@ -120,7 +120,7 @@ public final class ScheduleReview<S> {
             }
         }
         boolean areApplied = changes.isEmpty()
-                || rosters.change(Map.of(key, new WorkerCommand.RescheduleWorkers(changes))) == changes.size();
+                || shards.change(Map.of(key, new WorkerCommand.RescheduleWorkers(changes))) == changes.size();
         return isComplete && areApplied;
     }
 

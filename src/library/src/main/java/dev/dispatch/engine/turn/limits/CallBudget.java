@@ -15,7 +15,7 @@ public final class CallBudget {
     /** Calls can have all threads, or the whole rate, for this time. */
     private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Even the shortest attempt uses up capacity during its exchange. */
+    /** Even the shortest attempt uses up capacity during its poll. */
     private static final long MIN_COST_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final double rate;

@@ -22,7 +22,7 @@ import org.springframework.util.ErrorHandler;
  * <p>Times are in nanoseconds of the cluster's clock. Only the thread of the turn loop calls it.
  */
 public final class RateLimit<T> {
-    /** A turn is fetched from its roster this long before its slot, because an exchange takes time. */
+    /** A turn is fetched from its shard this long before its slot, because a poll takes time. */
     private static final long LEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /**
@@ -49,7 +49,7 @@ public final class RateLimit<T> {
     private final ErrorHandler failures;
     private final Deque<Long> slots = new ArrayDeque<>();
 
-    /** Turns that have left their rosters, and wait for their slots. */
+    /** Turns that have left their shards, and wait for their slots. */
     private final Deque<T> queued = new ArrayDeque<>();
 
     private @Nullable CompletableFuture<long[]> reserving;
@@ -120,7 +120,7 @@ public final class RateLimit<T> {
         return released;
     }
 
-    /** How many more turns may leave their rosters now. */
+    /** How many more turns may leave their shards now. */
     public int capacity() {
         long soon = now() + LEAD_NANOS;
         return (int) slots.stream().takeWhile(slot -> slot <= soon).count() - queued.size();
@@ -129,7 +129,7 @@ public final class RateLimit<T> {
     /**
      * Reserves slots if they run short. Returns how long nothing is to do, in milliseconds.
      *
-     * @param isDue whether turns are due in the rosters here
+     * @param isDue whether turns are due in the shards here
      * @param hasRoom whether the threads and pools of this instance could take another turn
      */
     public long reserve(boolean isDue, boolean hasRoom) {

@@ -1,10 +1,10 @@
 package dev.dispatch.engine.turn.observation;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
-import dev.dispatch.engine.model.value.RosterEvents;
+import dev.dispatch.engine.model.value.ShardEvents;
 
 /**
- * Logs what the rosters of a kind have given up: messages that became dead letters, and turns that used up their
+ * Logs what the shards of a kind have given up: messages that became dead letters, and turns that used up their
  * attempts.
  */
 public final class GiveUpLog {
@@ -19,7 +19,7 @@ public final class GiveUpLog {
                 new FailureLog(kind, "A turn of", "More turns of " + kind + " use up their attempts", System::nanoTime);
     }
 
-    public void log(RosterEvents events) {
+    public void log(ShardEvents events) {
         events.deadLetters().forEach(this::logDeadLetter);
         events.gaveUp().forEach(this::logTurn);
     }
@@ -31,7 +31,7 @@ public final class GiveUpLog {
                         .formatted(letter.message().type(), letter.id(), letter.failure()));
     }
 
-    private void logTurn(RosterEvents.GaveUp worker) {
+    private void logTurn(ShardEvents.GaveUp worker) {
         String next =
                 worker.isPaused() ? "the worker is paused until it is resumed" : "the job waits for its next time";
         turns.log(

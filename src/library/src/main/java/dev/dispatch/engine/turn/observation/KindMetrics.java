@@ -5,7 +5,7 @@ import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.mailbox.MailCount;
 import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.value.RosterCount;
+import dev.dispatch.engine.model.value.ShardCount;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
@@ -40,7 +40,7 @@ public final class KindMetrics {
 
     private final Meters meters;
     private final String kind;
-    private final SharedScan<RosterCount> scan;
+    private final SharedScan<ShardCount> scan;
 
     private final LongConsumer completed;
     private final LongConsumer failed;
@@ -68,9 +68,9 @@ public final class KindMetrics {
     private long warnedAt;
     private long resumedAt;
 
-    /** {@code workers} counts the workers in the rosters of this instance. */
+    /** {@code workers} counts the workers in the shards of this instance. */
     public KindMetrics(
-            Meters meters, String kind, boolean isRecurring, boolean receives, Supplier<RosterCount> workers) {
+            Meters meters, String kind, boolean isRecurring, boolean receives, Supplier<ShardCount> workers) {
         this.meters = meters;
         this.kind = kind;
         this.scan = new SharedScan<>(workers, System::nanoTime);
@@ -101,13 +101,13 @@ public final class KindMetrics {
                 messages.put(outcome, messages(outcome));
             }
         }
-        scanned("dispatch.workers.alive", "Workers that live here", RosterCount::workers);
-        scanned("dispatch.workers.failing", "Workers here whose last attempt has failed", RosterCount::failing);
-        scanned("dispatch.workers.paused", "Workers here that are paused", RosterCount::paused);
+        scanned("dispatch.workers.alive", "Workers that live here", ShardCount::workers);
+        scanned("dispatch.workers.failing", "Workers here whose last attempt has failed", ShardCount::failing);
+        scanned("dispatch.workers.paused", "Workers here that are paused", ShardCount::paused);
         scanned(
                 "dispatch.workers.gave.up",
                 "Workers here that are paused because a turn has used up its attempts, or has crashed three instances",
-                RosterCount::gaveUp);
+                ShardCount::gaveUp);
         // For all kinds, because another version of the application may have sent messages
         scanned(
                 "dispatch.messages.waiting",
@@ -133,7 +133,7 @@ public final class KindMetrics {
         meters.gauge("dispatch.workers." + name, description, null, value, "kind", kind);
     }
 
-    private void scanned(String name, String description, Function<RosterCount, Number> value) {
+    private void scanned(String name, String description, Function<ShardCount, Number> value) {
         meters.gauge(name, description, null, () -> value.apply(scan.read(name)), "kind", kind);
     }
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The back pressure of the {@linkplain PoolGate gates} on one kind. While turns wait at a gate, the kind begins only a
- * few more turns than have passed. The others stay in their rosters, where they need no thread and can still be paused.
+ * few more turns than have passed. The others stay in their shards, where they need no thread and can still be paused.
  * If the kind reaches its limit and no turn waits, the limit grows, up to the ceiling of the {@link PoolBackoff}.
  *
  * <p>The threads of turns call {@link #openTicket}. Only the loop of the kind calls the other methods.
@@ -23,7 +23,7 @@ public final class PoolLimit {
     /** A turn is light if it needs no connection, or ends within this time after it has asked for one. */
     private static final long LIGHT_TURN_MILLIS = 100;
 
-    /** The factor by which the limit grows while exchanges use it up. */
+    /** The factor by which the limit grows while polls use it up. */
     private static final int FAST_GROWTH = 4;
 
     /** How many turns may wait at a gate, ready for the next free connection. */
@@ -115,7 +115,7 @@ public final class PoolLimit {
 
     private int grownLimit(int openTurns, int passed, int ended) {
         if (2 * passed <= limit && openTurns >= limit && wasLastTurnLight) {
-            // Turns in transit use up the limit. Slow exchanges bring few results, so it grows without them
+            // Turns in transit use up the limit. Slow polls bring few results, so it grows without them
             return FAST_GROWTH * limit;
         }
         return Math.max(2 * passed, openTurns + ended >= limit ? limit + ended : limit);

@@ -9,7 +9,7 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.ReplicatingClient;
-import dev.dispatch.engine.cluster.protocol.RosterQuery;
+import dev.dispatch.engine.cluster.protocol.ShardQuery;
 import dev.dispatch.engine.instances.Gate;
 import dev.dispatch.engine.instances.Instance;
 import dev.dispatch.engine.instances.PermitSource;
@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** The poller with real threads. The first letter of a name chooses its roster, and a state is known by its size. */
+/** The poller with real threads. The first letter of a name chooses its shard, and a state is known by its size. */
 @ExtendWith(OutputCaptureExtension.class)
 class WatchPollerTests {
     private static final int ABSENT = -1;
@@ -79,7 +79,7 @@ class WatchPollerTests {
         unblocked.complete(true);
     }
 
-    private CompletableFuture<Search.Result> read(int key, RosterQuery.FindWorkers query) {
+    private CompletableFuture<Search.Result> read(int key, ShardQuery.FindWorkers query) {
         List<String> names = query.names();
         reads.add(new Read(names, System.nanoTime()));
         return owners.getOrDefault(key, CompletableFuture.completedFuture(true))
@@ -203,7 +203,7 @@ class WatchPollerTests {
                     record(worker);
                 }));
         await().until(() -> blocked.get() >= 16);
-        // Rounds go on for a roster that has nothing to deliver
+        // Rounds go on for a shard that has nothing to deliver
         owners.put((int) 'B', CompletableFuture.failedFuture(new WorkersUnavailableException("Not loaded", null)));
         watches.add("Bob", this::record);
         awaitRead("Bob");

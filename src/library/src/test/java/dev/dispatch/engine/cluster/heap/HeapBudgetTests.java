@@ -3,8 +3,8 @@ package dev.dispatch.engine.cluster.heap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.value.RosterBytes;
+import dev.dispatch.engine.model.roster.ShardId;
+import dev.dispatch.engine.model.value.ShardBytes;
 import dev.dispatch.worker.InsufficientMemoryException;
 import java.util.List;
 import java.util.Map;
@@ -29,11 +29,11 @@ class HeapBudgetTests {
         measurements++;
         return answers
                 ? CompletableFuture.completedFuture(new HeapUsage(
-                        Map.of(new RosterId("orders", 0), new RosterBytes(used, 0, 0)), List.of(heap("A", 0, 1)), 2))
+                        Map.of(new ShardId("orders", 0), new ShardBytes(used, 0, 0)), List.of(heap("A", 0, 1)), 2))
                 : CompletableFuture.failedFuture(new TimeoutException());
     }
 
-    /** A heap with the rosters of a range of keys. */
+    /** A heap with the shards of a range of keys. */
     private static HeapUsage.Heap heap(String name, int from, int to) {
         return new HeapUsage.Heap(name, MAX, IntStream.range(from, to).boxed().collect(Collectors.toSet()), 0);
     }
@@ -103,11 +103,11 @@ class HeapBudgetTests {
 
     @Test
     void fullestInstanceDecidesAndIsExplained() {
-        Map<RosterId, RosterBytes> rosters = IntStream.range(0, 20)
+        Map<ShardId, ShardBytes> shards = IntStream.range(0, 20)
                 .boxed()
-                .collect(Collectors.toMap(key -> new RosterId("orders", key), key -> new RosterBytes(0, 0, 5 << 20)));
+                .collect(Collectors.toMap(key -> new ShardId("orders", key), key -> new ShardBytes(0, 0, 5 << 20)));
 
-        HeapUsage usage = new HeapUsage(rosters, List.of(heap("A", 20, 40), heap("B", 0, 20)), 1);
+        HeapUsage usage = new HeapUsage(shards, List.of(heap("A", 20, 40), heap("B", 0, 20)), 1);
 
         assertThat(usage.free(HeapLimit.CALLS)).isEqualTo(CAPACITY - (100 << 20));
         assertThat(usage.explain()).startsWith("The fullest instance, B, holds 100 MB of dead letters of orders.");

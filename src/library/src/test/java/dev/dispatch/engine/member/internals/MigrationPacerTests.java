@@ -37,7 +37,7 @@ class MigrationPacerTests {
     private final Set<UUID> leaving = ConcurrentHashMap.newKeySet();
     private final Set<UUID> drained = ConcurrentHashMap.newKeySet();
 
-    /** Of the migrations that copy rosters. */
+    /** Of the migrations that copy shards. */
     private final List<Event> events = new CopyOnWriteArrayList<>();
 
     @Test

@@ -23,7 +23,7 @@ class FailureGroupTests {
     }
 
     @Test
-    void manyMessagesOfOnePlaceAreOneCauseAlsoAcrossRosters() {
+    void manyMessagesOfOnePlaceAreOneCauseAlsoAcrossShards() {
         List<FailureGroup> each = Stream.of("a", "b", "c", "d", "e", "f", "g")
                 .map(customer -> failing(1, "No account of " + customer, "invoice"))
                 .toList();

@@ -9,13 +9,13 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
-import dev.dispatch.engine.cluster.RosterRequests;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.cluster.ShardRequests;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.ShardVersion;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class OutboxRelayTests {
-    private static final RosterId ROSTER = new RosterId("mails", 0);
+    private static final ShardId SHARD = new ShardId("mails", 0);
 
     private long second = 100;
     private boolean isWritable = true;
@@ -37,16 +37,15 @@ class OutboxRelayTests {
     @ParameterizedTest
     @CsvSource({"true, 3", "false, 1"})
     void restOfAPageWaitsIfTheGateClosesAfterItsFirstRow(boolean staysWritable, int applied) {
-        WorkerRoster roster = WorkerRoster.stored(Mark.NONE, 1);
-        Mark stored = Objects.requireNonNull(roster.checkpoint()).to();
-        roster.compare(Mark.NONE, stored, 0);
-        RosterRequests requests = mock();
-        when(requests.ask(any(), any())).thenReturn(new RosterRequests.Answers<>(Map.of(), Set.of()));
+        Shard shard = Shard.stored(ShardVersion.NONE, 1);
+        ShardVersion stored = Objects.requireNonNull(shard.checkpoint()).to();
+        shard.compare(ShardVersion.NONE, stored, 0);
+        ShardRequests requests = mock();
+        when(requests.ask(any(), any())).thenReturn(new ShardRequests.Answers<>(Map.of(), Set.of()));
         when(requests.submitOnce(any(), anyLong())).then(call -> {
             isWritable = staysWritable;
-            ApplyOutbox command =
-                    call.<Map<RosterId, ApplyOutbox>>getArgument(0).get(ROSTER);
-            return command == null ? Map.of() : Map.of(ROSTER, completedFuture(command.run(roster)));
+            ApplyOutbox command = call.<Map<ShardId, ApplyOutbox>>getArgument(0).get(SHARD);
+            return command == null ? Map.of() : Map.of(SHARD, completedFuture(command.run(shard)));
         });
         OutboxRelay.Kind kind = mock();
         when(kind.reserveForRow(anyLong())).thenReturn(true);
@@ -55,40 +54,40 @@ class OutboxRelayTests {
                 .mapToObj(id -> row("Ada", id, id < 3))
                 .toList();
 
-        relay(page, kind).continuePass(Map.of(ROSTER, stored), requests);
+        relay(page, kind).continuePass(Map.of(SHARD, stored), requests);
 
-        assertThat(Objects.requireNonNull(roster.checkpoint()).receipts()).hasSize(applied);
+        assertThat(Objects.requireNonNull(shard.checkpoint()).receipts()).hasSize(applied);
     }
 
     @ParameterizedTest
     @CsvSource({"30, 30", "900, 500"})
-    void rostersGetMoreTimeForALargerPageUpToALimit(int workers, long graceMillis) {
-        RosterRequests requests = mock();
-        when(requests.submitOnce(any(), anyLong())).thenReturn(Map.of(ROSTER, new CompletableFuture<>()));
-        when(requests.ask(any(), any())).thenReturn(new RosterRequests.Answers<>(Map.of(), Set.of()));
+    void shardsGetMoreTimeForALargerPageUpToALimit(int workers, long graceMillis) {
+        ShardRequests requests = mock();
+        when(requests.submitOnce(any(), anyLong())).thenReturn(Map.of(SHARD, new CompletableFuture<>()));
+        when(requests.ask(any(), any())).thenReturn(new ShardRequests.Answers<>(Map.of(), Set.of()));
         OutboxRelay.Kind kind = writableKind();
         List<PendingRow> page = IntStream.rangeClosed(1, workers)
                 .mapToObj(id -> row("worker-" + id, id, false))
                 .toList();
 
-        relay(page, kind).continuePass(Map.of(ROSTER, Mark.NONE), requests);
+        relay(page, kind).continuePass(Map.of(SHARD, ShardVersion.NONE), requests);
 
         verify(requests).submitOnce(any(), eq(graceMillis));
     }
 
     @Test
     void rowsWithoutAnAnswerAreSentAgainOnlyAfterSomeTime() {
-        RosterRequests requests = mock();
+        ShardRequests requests = mock();
         List<Long> sentAt = new ArrayList<>();
         when(requests.submitOnce(any(), anyLong())).then(call -> {
             sentAt.add(second);
-            return Map.of(ROSTER, new CompletableFuture<>());
+            return Map.of(SHARD, new CompletableFuture<>());
         });
-        when(requests.ask(any(), any())).thenReturn(new RosterRequests.Answers<>(Map.of(), Set.of()));
+        when(requests.ask(any(), any())).thenReturn(new ShardRequests.Answers<>(Map.of(), Set.of()));
         OutboxRelay relay = relay(List.of(row("Ada", 1, false)), writableKind());
 
         for (second = 100; second < 115; second++) {
-            relay.continuePass(Map.of(ROSTER, Mark.NONE), requests);
+            relay.continuePass(Map.of(SHARD, ShardVersion.NONE), requests);
         }
 
         assertThat(sentAt).containsExactly(100L, 110L);
@@ -96,23 +95,23 @@ class OutboxRelayTests {
 
     @Test
     void lateRowsBeyondTwoPagesAreNotKeptButSentAgain() {
-        RosterRequests requests = mock();
+        ShardRequests requests = mock();
         List<String> sent = new ArrayList<>();
         when(requests.submitOnce(any(), anyLong())).then(call -> {
-            call.<Map<RosterId, ApplyOutbox>>getArgument(0)
+            call.<Map<ShardId, ApplyOutbox>>getArgument(0)
                     .values()
                     .forEach(command ->
                             sent.add(command.changes().get(0).row().receipt().name()));
-            return Map.of(ROSTER, new CompletableFuture<>());
+            return Map.of(SHARD, new CompletableFuture<>());
         });
-        when(requests.ask(any(), any())).thenReturn(new RosterRequests.Answers<>(Map.of(), Set.of()));
+        when(requests.ask(any(), any())).thenReturn(new ShardRequests.Answers<>(Map.of(), Set.of()));
         OutboxRelay.PageReader pages = mock();
         OutboxRelay relay = relay(pages, writableKind());
 
         for (String name : List.of("Ada", "Bob", "Cyd", "Ada", "Bob", "Cyd")) {
             PendingRow large = row(name, name.charAt(0), false, new byte[OutboxPage.MAX_BYTES]);
             when(pages.readPass(any(), any())).thenReturn(OutboxPage.of(List.of(large)));
-            relay.continuePass(Map.of(ROSTER, Mark.NONE), requests);
+            relay.continuePass(Map.of(SHARD, ShardVersion.NONE), requests);
             second++;
         }
 
@@ -134,7 +133,7 @@ class OutboxRelayTests {
 
     private OutboxRelay relay(OutboxRelay.PageReader pages, OutboxRelay.Kind kind) {
         return new OutboxRelay(
-                pages, (rows, now) -> Set.of(), Map.of(ROSTER.kind(), kind), () -> Instant.ofEpochSecond(second));
+                pages, (rows, now) -> Set.of(), Map.of(SHARD.kind(), kind), () -> Instant.ofEpochSecond(second));
     }
 
     private static PendingRow row(String name, int id, boolean isFollowed) {
@@ -144,6 +143,6 @@ class OutboxRelayTests {
     private static PendingRow row(String name, int id, boolean isFollowed, byte[] state) {
         NewWorker worker = new NewWorker(name, state, Deadline.planned(0, 1));
         return new PendingRow(
-                ROSTER, new OutboxReceipt(name, id, 0), "ENLIST", worker, null, 1, isFollowed, false, false);
+                SHARD, new OutboxReceipt(name, id, 0), "ENLIST", worker, null, 1, isFollowed, false, false);
     }
 }

@@ -6,8 +6,8 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import com.hazelcast.cluster.Member;
-import dev.dispatch.engine.cluster.Rosters;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.cluster.Shards;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.RelayNotifier.WakeUp;
 import java.util.LinkedHashSet;
@@ -20,22 +20,22 @@ import org.junit.jupiter.api.Test;
 
 class RelayNotifierTests {
 
-    private final Rosters rosters = mock();
-    private final RelayNotifier notifier = new RelayNotifier(rosters);
+    private final Shards shards = mock();
+    private final RelayNotifier notifier = new RelayNotifier(shards);
     private final Member even = mock();
     private final Member odd = mock();
 
     @BeforeEach
     void twoOwners() {
-        when(rosters.owner(anyInt())).then(call -> Optional.of(call.<Integer>getArgument(0) % 2 == 0 ? even : odd));
+        when(shards.owner(anyInt())).then(call -> Optional.of(call.<Integer>getArgument(0) % 2 == 0 ? even : odd));
     }
 
     @Test
     void eachOwnerGetsOneCallWithItsWorkers() {
         notifier.wake(new LinkedHashSet<>(List.of(worker(0), worker(1), worker(2))));
 
-        verify(rosters).tell(even, new WakeUp(List.of(worker(0), worker(2))));
-        verify(rosters).tell(odd, new WakeUp(List.of(worker(1))));
+        verify(shards).tell(even, new WakeUp(List.of(worker(0), worker(2))));
+        verify(shards).tell(odd, new WakeUp(List.of(worker(1))));
     }
 
     @Test
@@ -44,10 +44,10 @@ class RelayNotifierTests {
                 .mapToObj(number -> worker(2 * number))
                 .collect(Collectors.toSet()));
 
-        verify(rosters).tell(even, new WakeUp(List.of()));
+        verify(shards).tell(even, new WakeUp(List.of()));
     }
 
     private static WorkerId worker(int key) {
-        return new WorkerId(new RosterId("sites", key), "Ada");
+        return new WorkerId(new ShardId("sites", key), "Ada");
     }
 }

@@ -12,12 +12,12 @@ import static org.mockito.Mockito.doReturn;
 import static org.mockito.Mockito.mock;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.Shard;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.sql.pool.ApplicationDatabase;
 import dev.dispatch.engine.store.outbox.PendingRow;
@@ -67,7 +67,7 @@ import org.springframework.transaction.support.TransactionTemplate;
  * has its rows.
  */
 class ApplicationDatabaseTests {
-    private static final RosterId SITES = new RosterId("sites", 5);
+    private static final ShardId SITES = new ShardId("sites", 5);
     private static final Duration SHORT = Duration.ofSeconds(1);
 
     @RegisterExtension
@@ -335,7 +335,7 @@ class ApplicationDatabaseTests {
         WorkerTable table = teamRunsScripts ? tableThatRunsNoScripts(stores.pool(url)) : table(stores.pool(url));
 
         table.open();
-        loadAndSave(table, new RosterId("other", 5));
+        loadAndSave(table, new ShardId("other", 5));
         assertThat(sql(url).queryForList("SELECT DISTINCT state FROM dispatch_workers", String.class))
                 .as("the states of a kind that only another application has")
                 .containsExactly(state);
@@ -350,10 +350,10 @@ class ApplicationDatabaseTests {
     }
 
     /** Each load ends with a save. */
-    private static void loadAndSave(WorkerTable table, RosterId id) {
-        WorkerRoster roster = WorkerRoster.stored(Mark.NONE, 1);
-        table.fill(Map.of(id, roster), 0, filled -> {});
-        assertThat(table.commit(0, Map.of(id, Objects.requireNonNull(roster.checkpoint())), 0))
+    private static void loadAndSave(WorkerTable table, ShardId id) {
+        Shard shard = Shard.stored(ShardVersion.NONE, 1);
+        table.fill(Map.of(id, shard), 0, filled -> {});
+        assertThat(table.commit(0, Map.of(id, Objects.requireNonNull(shard.checkpoint())), 0))
                 .isEqualTo(new Committed());
     }
 

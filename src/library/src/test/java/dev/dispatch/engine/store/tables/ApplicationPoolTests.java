@@ -11,7 +11,7 @@ import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.metrics.TaskFailures;
 import dev.dispatch.engine.model.query.Paging;
 import dev.dispatch.engine.model.query.Selection;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.sql.pool.ApplicationDatabase;
@@ -281,7 +281,7 @@ class ApplicationPoolTests {
         WorkerTable table = OpenStores.newTable(new ApplicationDatabase(pool));
         table.open();
         OutboxInserter outbox = new OutboxInserter(table.database(), pool);
-        RosterId sites = new RosterId("sites", 5);
+        ShardId sites = new ShardId("sites", 5);
         OutboxRow row = new OutboxRow(0, sites, OutboxRow.Operation.RUN, 1, "Ada", null, null);
 
         new TransactionTemplate(new JdbcTransactionManager(pool)).executeWithoutResult(status -> {

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store.tables;
 
 import static dev.dispatch.engine.store.tables.Checkpoints.checkpoint;
-import static dev.dispatch.engine.store.tables.Checkpoints.mark;
+import static dev.dispatch.engine.store.tables.Checkpoints.version;
 import static dev.dispatch.engine.store.tables.OpenStores.SITES;
 import static dev.dispatch.engine.store.tables.SaveTransactionTests.inBackground;
 import static dev.dispatch.fixtures.TestDatabase.sql;
@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.roster.ShardId;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.StatementPipeline;
 import dev.dispatch.engine.sql.StoreException;
@@ -101,8 +101,8 @@ class CommitLockTests {
 
     private void assertTakeoverFromFrozenOwner(String place, Function<String, DataSource> pools) throws IOException {
         String state = '"' + "x".repeat(200_000) + "halfway".repeat(3) + '"';
-        RosterCheckpoint late =
-                checkpoint(mark(1), List.of(WorkerTableTests.worker("Late", 1, state, null, 0)), List.of());
+        ShardCheckpoint late =
+                checkpoint(version(1), List.of(WorkerTableTests.worker("Late", 1, state, null, 0)), List.of());
         try (FreezingProxy proxy = new FreezingProxy(url)) {
             WorkerTable frozen = stores.opened(pools.apply(proxy.url));
             proxy.freezeAt(place);
@@ -171,19 +171,19 @@ class CommitLockTests {
 
     @ParameterizedTest
     @DatabaseSource({"POSTGRESQL | 1", "MYSQL | 11", "MARIADB | 11"})
-    void roundTripsDoNotGrowWithTheRosters(TestDatabase database, int roundTrips) throws IOException {
+    void roundTripsDoNotGrowWithTheShards(TestDatabase database, int roundTrips) throws IOException {
         open(database);
         try (FreezingProxy proxy = new FreezingProxy(url)) {
             WorkerTable counted = stores.opened(stores.pool(proxy.url));
             for (int from = 0; from < 12; from++) { // until the driver has prepared the statements
-                RosterCheckpoint checkpoint = checkpoint(from, "Ada");
+                ShardCheckpoint checkpoint = checkpoint(from, "Ada");
                 proxy.roundTrips.set(0);
 
                 counted.commit(
                         1,
                         IntStream.range(0, 10)
                                 .boxed()
-                                .collect(Collectors.toMap(key -> new RosterId("mails", key), key -> checkpoint)),
+                                .collect(Collectors.toMap(key -> new ShardId("mails", key), key -> checkpoint)),
                         0);
 
                 assertThat(proxy.roundTrips).hasValue(roundTrips);

@@ -7,17 +7,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.query.SearchText;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.LoadCause;
-import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.RejectedWorker;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.outbox.PendingRow;
 import dev.dispatch.engine.store.outbox.table.OutboxRows;
@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** On each database, a save writes messages, keys and follow-ups exactly, and together with its mark. */
+/** On each database, a save writes messages, keys and follow-ups exactly, and together with its version. */
 @ParameterizedClass
 @DatabaseSource
 class MailStoreTests {
@@ -82,21 +82,21 @@ class MailStoreTests {
         WorkerSchema.TABLES.forEach(name -> sql.execute("DELETE FROM " + name));
     }
 
-    private void save(RosterId roster, RosterCheckpoint.Mail mail, String... workers) {
-        assertThat(TestMail.commit(table, roster, mail, workers)).isEqualTo(new FencedTable.Committed());
+    private void save(ShardId shard, ShardCheckpoint.Mail mail, String... workers) {
+        assertThat(TestMail.commit(table, shard, mail, workers)).isEqualTo(new FencedTable.Committed());
     }
 
-    private List<Envelope> loadAda(RosterId... ids) {
-        Map<RosterId, WorkerRoster> rosters = new TreeMap<>();
-        Stream.of(ids).forEach(id -> rosters.put(id, WorkerRoster.stored(Mark.NONE, 1)));
+    private List<Envelope> loadAda(ShardId... ids) {
+        Map<ShardId, Shard> shards = new TreeMap<>();
+        Stream.of(ids).forEach(id -> shards.put(id, Shard.stored(ShardVersion.NONE, 1)));
         List<Envelope> loaded = new ArrayList<>();
         table.fill(
-                rosters,
+                shards,
                 1,
-                filled -> filled.values().forEach(roster -> {
-                    roster.finishLoad(LoadCause.START, 10);
-                    loaded.addAll(roster.mailOperations().mailbox("Ada"));
-                    roster.mailOperations().deadLetters().forEach(loaded::add);
+                filled -> filled.values().forEach(shard -> {
+                    shard.finishLoad(LoadCause.START, 10);
+                    loaded.addAll(shard.mailOperations().mailbox("Ada"));
+                    shard.mailOperations().deadLetters().forEach(loaded::add);
                 }));
         return loaded;
     }
@@ -162,12 +162,12 @@ class MailStoreTests {
     }
 
     @Test
-    void loadPagesThroughTheWantedRosters() {
-        RosterId first = new RosterId("mails", 1);
+    void loadPagesThroughTheWantedShards() {
+        ShardId first = new ShardId("mails", 1);
         List<Envelope> all = new ArrayList<>(waiting("Ada", 1, 1_200));
         all.set(7, all.get(7).withBody("1".repeat(20_000).getBytes(StandardCharsets.UTF_8))); // makes the pages small
         save(first, messages(all.subList(0, 1_100)), "Ada");
-        save(new RosterId("mails", 2), messages(waiting("Ada", 1, 9)), "Ada");
+        save(new ShardId("mails", 2), messages(waiting("Ada", 1, 9)), "Ada");
         save(SITES, messages(all.subList(1_100, all.size())), "Ada");
 
         assertThat(loadAda(first, SITES))
@@ -175,7 +175,7 @@ class MailStoreTests {
                 .isEqualTo(all.stream().map(Envelope::id).toList());
         assertThat(loadAda(first)).allMatch(each -> each.message().hasBody());
         assertThat(table.heapBytes(first)).isBetween(400_000L, 450_000L);
-        assertThat(loadAda(new RosterId("mails", 0), SITES)).hasSize(99);
+        assertThat(loadAda(new ShardId("mails", 0), SITES)).hasSize(99);
         save(first, TestMail.removals(all.subList(0, 1_100)));
         assertThat(loadAda(first)).isEmpty();
     }
@@ -185,15 +185,15 @@ class MailStoreTests {
         List<Envelope> ada = waiting("Ada", 1, 4);
         save(SITES, messages(ada.subList(0, 2)));
         save(SITES, messages(waiting("Skipped", 4, 5)));
-        save(new RosterId("sites", 6), messages(waiting("Other", 5, 6)));
+        save(new ShardId("sites", 6), messages(waiting("Other", 5, 6)));
 
         table.commit(
                 0,
                 Map.of(
                         SITES,
-                        new RosterCheckpoint(
-                                Checkpoints.mark(2),
-                                Checkpoints.mark(3),
+                        new ShardCheckpoint(
+                                Checkpoints.version(2),
+                                Checkpoints.version(3),
                                 List.of(),
                                 true,
                                 List.of("Skipped"),
@@ -208,7 +208,7 @@ class MailStoreTests {
 
     @Test
     void staleSaveWritesNoMail() {
-        RosterCheckpoint.Mail mail = new RosterCheckpoint.Mail(
+        ShardCheckpoint.Mail mail = new ShardCheckpoint.Mail(
                 waiting("Ada", 1, 2),
                 List.of(),
                 List.of(new UsedKey("Ada", "key", "Note", 9)),
@@ -216,8 +216,8 @@ class MailStoreTests {
                 List.of());
         List<String> tables = List.of("dispatch_messages", "dispatch_keys", "dispatch_outbox");
 
-        assertThat(table.commit(0, Map.of(SITES, TestMail.checkpoint(Checkpoints.mark(1), mail)), 0))
-                .isEqualTo(new FencedTable.StaleMark());
+        assertThat(table.commit(0, Map.of(SITES, TestMail.checkpoint(Checkpoints.version(1), mail)), 0))
+                .isEqualTo(new FencedTable.StaleVersion());
         assertThat(tables).map(this::count).containsOnly(0);
         save(SITES, mail);
         assertThat(tables).map(this::count).containsOnly(1);
@@ -293,7 +293,7 @@ class MailStoreTests {
             List<Envelope> messages = Stream.concat(waiting("Ada", 1, 2).stream(), waiting("Bob", 2, 5).stream())
                     .toList();
             OutboxRow row = TestMail.send(SITES, ODD_MESSAGE);
-            RosterCheckpoint.Mail mail = new RosterCheckpoint.Mail(
+            ShardCheckpoint.Mail mail = new ShardCheckpoint.Mail(
                     messages,
                     List.of(),
                     List.of(),
@@ -319,7 +319,7 @@ class MailStoreTests {
 
     @Test
     void missingTableIsAFailureOfTheStoreAndIsCreatedAgain() {
-        RosterCheckpoint.Mail mail = messages(waiting("Ada", 1, 2));
+        ShardCheckpoint.Mail mail = messages(waiting("Ada", 1, 2));
         sql.execute("DROP TABLE dispatch_messages");
 
         assertThatThrownBy(() -> TestMail.commit(table, SITES, mail, "Bob")).isInstanceOf(StoreException.class);

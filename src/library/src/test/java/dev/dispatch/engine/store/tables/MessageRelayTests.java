@@ -5,19 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.schedule.At;
 import dev.dispatch.engine.model.schedule.Cron;
 import dev.dispatch.engine.model.schedule.Every;
 import dev.dispatch.engine.model.schedule.Timing;
 import dev.dispatch.engine.model.value.Cutoff;
 import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.table.OutboxLookups;
@@ -85,9 +85,9 @@ class MessageRelayTests {
     }
 
     /** Enlists a worker at the time 1,000, and gives it one message from some time. Now is 10,000. */
-    private static void enlistAndSend(RelayedRoster site, String name, Timing timing, long turnAt, int sentAt) {
+    private static void enlistAndSend(RelayedShard site, String name, Timing timing, long turnAt, int sentAt) {
         Deadline first = Deadline.planned(turnAt, timing.afterEnlistment(0, 0).schedule());
-        site.roster
+        site.shard
                 .commands()
                 .enlist(UUID.randomUUID(), NewWorkers.of(List.of(new NewWorker(name, new byte[] {'0'}, first))), 1_000);
         site.save();
@@ -95,8 +95,8 @@ class MessageRelayTests {
         site.add(List.of(new OutboxRow(0, SITES, OutboxRow.Operation.SEND, sentAt, name, null, message)));
     }
 
-    private RelayedRoster withDeadlines() {
-        RelayedRoster site = new RelayedRoster(table, 100);
+    private RelayedShard withDeadlines() {
+        RelayedShard site = new RelayedShard(table, 100);
         Timing at = At.of(Instant.ofEpochMilli(5_000));
         enlistAndSend(site, "at", at, 5_000, 4_999);
         enlistAndSend(site, "first turn", at, 1_000, 999);
@@ -108,7 +108,7 @@ class MessageRelayTests {
 
     @Test
     void messageThatWaitsAMinuteForRoomWarnsOnce(CapturedOutput output) {
-        RelayedRoster site = new RelayedRoster(table, 1);
+        RelayedShard site = new RelayedShard(table, 1);
         site.send(SITES, "Ada", 2);
 
         site.runFor(55_000);
@@ -120,7 +120,7 @@ class MessageRelayTests {
 
     @Test
     void onlyATimeThatWasSetInAdvanceForOneTurnIsACutoff() {
-        assertThat(withDeadlines().roster.living())
+        assertThat(withDeadlines().shard.living())
                 .filteredOn(Cutoff::isNextTurnOf)
                 .map(WorkerSnapshot::name)
                 .containsExactly("at");
@@ -128,9 +128,9 @@ class MessageRelayTests {
 
     @Test
     void lookupFindsTheOldestRowOfEachWorkerBehindABacklog() {
-        RelayedRoster site = new RelayedRoster(table, 100);
+        RelayedShard site = new RelayedShard(table, 100);
         site.send(SITES, "Ada", 1_200);
-        site.send(new RosterId("others", 0), "Bob", 1);
+        site.send(new ShardId("others", 0), "Bob", 1);
         site.add(OutboxRow.Operation.ENLIST, "Bob");
         site.add(OutboxRow.Operation.TERMINATE, "Eve");
         List<Runnable> queries = new ArrayList<>();
@@ -146,9 +146,9 @@ class MessageRelayTests {
 
     @Test
     void loadHoldsTheWorkersWithOtherRowsThanMessages() {
-        RelayedRoster site = withDeadlines();
+        RelayedShard site = withDeadlines();
         site.add(OutboxRow.Operation.RUN, "every");
-        WorkerRoster loaded = WorkerRoster.stored(Mark.NONE, 2);
+        Shard loaded = Shard.stored(ShardVersion.NONE, 2);
 
         table.fill(Map.of(SITES, loaded), site.now, filled -> {});
 
@@ -160,12 +160,12 @@ class MessageRelayTests {
 
     @Test
     void backlogBlocksNoOtherWorkerAndArrivesOnceInOrder() {
-        RelayedRoster site = new RelayedRoster(table, 100);
+        RelayedShard site = new RelayedShard(table, 100);
         site.send(SITES, "Bob", BACKLOG);
         site.add(OutboxRow.Operation.RUN, "Bob");
         site.step();
         assertThat(site.commands).hasSize(1);
-        assertThat(site.roster.nextDueAt()).as("the worker is not held").isLessThanOrEqualTo(site.now);
+        assertThat(site.shard.nextDueAt()).as("the worker is not held").isLessThanOrEqualTo(site.now);
         assertThat(site.runFor(10_000)).isLessThan(20);
 
         List<String> others = List.of("Ada", "Bob 2", "bob", "🦸");
@@ -185,7 +185,7 @@ class MessageRelayTests {
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void namedWorkerOvertakesAFanOut(int pagesBefore) {
-        RelayedRoster site = new RelayedRoster(table, 9);
+        RelayedShard site = new RelayedShard(table, 9);
         List<String> targets = numbers(5 * OutboxRelay.PAGE).stream()
                 .map(number -> "Target " + number)
                 .toList();
@@ -199,7 +199,7 @@ class MessageRelayTests {
         site.wake("Zoe");
 
         assertThat(site.take("Zoe")).containsExactly(0, 1, 0);
-        assertThat(targets).anyMatch(name -> site.roster.find(name) == null);
+        assertThat(targets).anyMatch(name -> site.shard.find(name) == null);
         site.runFor(100);
         assertThat(targets).map(site::take).containsOnly(numbers(1));
         assertThat(site.take("Zoe")).isEmpty();
@@ -207,7 +207,7 @@ class MessageRelayTests {
 
     @Test
     void backlogOfANamedWorkerHidesNoOtherAndGetsAPass() {
-        RelayedRoster site = new RelayedRoster(table, BACKLOG);
+        RelayedShard site = new RelayedShard(table, BACKLOG);
         site.relay.continuePass(Map.of(), mock());
         site.send(SITES, "Bob", BACKLOG);
         site.send(SITES, "Eve", 2);
@@ -224,7 +224,7 @@ class MessageRelayTests {
 
     @Test
     void saveComesSoonerIfARowIsReadAgain() {
-        RelayedRoster site = new RelayedRoster(table, 9);
+        RelayedShard site = new RelayedShard(table, 9);
         site.send(SITES, "Bob", 1);
         assertThat(site.wake("Bob")).isEqualTo(200);
 
@@ -236,7 +236,7 @@ class MessageRelayTests {
 
     @Test
     void wakeUpCallsSkipAWorkerThatWaitsForARetry() {
-        RelayedRoster site = new RelayedRoster(table, 1);
+        RelayedShard site = new RelayedShard(table, 1);
         site.send(SITES, "Bob", 3);
 
         site.wake("Bob");
@@ -248,7 +248,7 @@ class MessageRelayTests {
 
     @Test
     void steadyCommitsStarveNoOlderRow() {
-        RelayedRoster site = new RelayedRoster(table, 9);
+        RelayedShard site = new RelayedShard(table, 9);
         site.send(SITES, "Zoe", 1);
 
         for (int page = 0; page < 4; page++) {
@@ -264,7 +264,7 @@ class MessageRelayTests {
 
     @Test
     void terminateThatCommitsLateTurnsABacklogIntoDeadLetters() {
-        RelayedRoster site = new RelayedRoster(table, 3);
+        RelayedShard site = new RelayedShard(table, 3);
         site.send(SITES, "Bob", 100);
         site.add(OutboxRow.Operation.TERMINATE, "Uncommitted");
         sql.update("UPDATE dispatch_outbox SET kind = 'other' WHERE name = 'Uncommitted'");
@@ -274,13 +274,13 @@ class MessageRelayTests {
         sql.update("UPDATE dispatch_outbox SET kind = 'sites', name = 'Bob' WHERE name = 'Uncommitted'");
         site.runFor(5_000);
 
-        assertThat(site.roster.mailOperations().deadLetters()).hasSize(100);
+        assertThat(site.shard.mailOperations().deadLetters()).hasSize(100);
         assertThat(site.take("Bob")).isEqualTo(numbers(3));
     }
 
     @Test
     void messagesWaitForRoomInTheHeapButDelayNoTerminate() {
-        RelayedRoster site = new RelayedRoster(table, 9);
+        RelayedShard site = new RelayedShard(table, 9);
         site.isHeapFull = true;
         site.send(SITES, "Ada", 2);
         site.send(SITES, "Bob", 3);
@@ -288,7 +288,7 @@ class MessageRelayTests {
 
         site.runFor(2_000);
         assertThat(site.take("Ada")).isEmpty();
-        assertThat(site.roster.mailOperations().deadLetters())
+        assertThat(site.shard.mailOperations().deadLetters())
                 .hasSize(3)
                 .noneMatch(each -> each.message().hasBody());
 
@@ -297,7 +297,7 @@ class MessageRelayTests {
         assertThat(site.take("Ada")).isEqualTo(numbers(2));
     }
 
-    private static void sendLarge(RelayedRoster site, int count) {
+    private static void sendLarge(RelayedShard site, int count) {
         byte[] body = "1".repeat(500_000).getBytes(StandardCharsets.UTF_8);
         site.add(TestMail.waiting("Ada", 0, count).stream()
                 .map(each -> TestMail.send(SITES, each.withBody(body).message()))
@@ -306,7 +306,7 @@ class MessageRelayTests {
 
     @Test
     void wakeUpCallReadsSmallAndLargeRowsInOrderUpToTheBytesOfAPage() {
-        RelayedRoster site = new RelayedRoster(table, 100);
+        RelayedShard site = new RelayedShard(table, 100);
         sendLarge(site, 1);
         site.send(SITES, "Ada", 2);
         sendLarge(site, 9);
@@ -320,7 +320,7 @@ class MessageRelayTests {
 
     @Test
     void largeMessagesArriveInSmallPages() {
-        RelayedRoster site = new RelayedRoster(table, 100);
+        RelayedShard site = new RelayedShard(table, 100);
         sendLarge(site, 12);
         site.send(SITES, "Bob", 1);
 
@@ -332,7 +332,7 @@ class MessageRelayTests {
 
     @Test
     void damagedRowBlocksOnlyItsWorker(CapturedOutput log) {
-        RelayedRoster site = new RelayedRoster(table, 9);
+        RelayedShard site = new RelayedShard(table, 9);
         for (String damage : List.of("'{'", "'{}'", "'[1]'", "NULL")) {
             site.send(SITES, "Bob", 1);
             sql.update("UPDATE dispatch_outbox SET created_at = 2, state = " + damage + " WHERE created_at = 1");
@@ -353,8 +353,8 @@ class MessageRelayTests {
 
     @Test
     void backupThatHasMissedACommandSkipsTheLaterRows() {
-        RelayedRoster site = new RelayedRoster(table, 9);
-        WorkerRoster backup = WorkerRoster.of(site.roster.snapshot());
+        RelayedShard site = new RelayedShard(table, 9);
+        Shard backup = Shard.of(site.shard.snapshot());
         site.send(SITES, "Bob", 2);
         site.add(OutboxRow.Operation.RUN, "Bob");
         site.send(SITES, "Bob", 3);

@@ -6,7 +6,7 @@ import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.doThrow;
 import static org.mockito.Mockito.spy;
 
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.StoreException;
@@ -73,7 +73,7 @@ class OldSnapshotTests {
     @ValueSource(booleans = {true, false})
     void threadThatSavesVisitsFewDeadRows(boolean mayReadSequence) {
         limitPrivileges(mayReadSequence);
-        RelayedRoster site = slowSite(100);
+        RelayedShard site = slowSite(100);
         site.send(SITES, "Ada", 1);
         site.send(SITES, "Bob", 200);
         run(site, 5_000);
@@ -93,7 +93,7 @@ class OldSnapshotTests {
     @Test
     void relayReadsNoWholeIndexAfterAVacuumThatRemovedNothing() {
         sql.execute("VACUUM ANALYZE dispatch_outbox");
-        RelayedRoster site = slowSite(10);
+        RelayedShard site = slowSite(10);
         run(site, 2_000);
         site.send(SITES, "Eve", 1);
         site.send(SITES, "Bob", 1);
@@ -110,7 +110,7 @@ class OldSnapshotTests {
 
     @Test
     void passFindsNewRowsWhileAScanHangs() {
-        RelayedRoster site = slowSite(10);
+        RelayedShard site = slowSite(10);
         run(site, 2_000);
         site.runFor(5_000);
         site.send(SITES, "Bob", 2);
@@ -123,7 +123,7 @@ class OldSnapshotTests {
 
     @Test
     void backlogOfAFullMailboxArrivesOnceAndInOrder() {
-        RelayedRoster site = slowSite(50);
+        RelayedShard site = slowSite(50);
         site.send(SITES, "Ada", 600);
         List<Integer> received = new ArrayList<>();
 
@@ -137,7 +137,7 @@ class OldSnapshotTests {
 
     @Test
     void terminateBehindABacklogDoesNotWaitForRoom() {
-        RelayedRoster site = slowSite(1);
+        RelayedShard site = slowSite(1);
         site.send(SITES, "Ada", 600);
         run(site, 3_000);
 
@@ -150,19 +150,19 @@ class OldSnapshotTests {
     @ParameterizedTest
     @ValueSource(ints = {0, 10_500})
     void fanOutArrivesBehindTheRowsOfOtherInstances(int otherWorkers) {
-        RelayedRoster site = slowSite(10);
+        RelayedShard site = slowSite(10);
         run(site, 2_000);
-        enlist(new RosterId("sites", 6), "'Elsewhere ' || n", otherWorkers);
+        enlist(new ShardId("sites", 6), "'Elsewhere ' || n", otherWorkers);
         enlist(SITES, "'Site ' || n", 1_200);
 
         run(site, 5_000);
 
-        assertThat(site.roster.living()).hasSize(1_200);
+        assertThat(site.shard.living()).hasSize(1_200);
     }
 
     @Test
     void nextPassFindsARowWhoseTransactionWasOpenDuringTheScans() {
-        RelayedRoster site = slowSite(10);
+        RelayedShard site = slowSite(10);
         new JdbcTemplate(application).execute("BEGIN");
         new OutboxInserter(table.database(), application).add(TestMail.send(SITES, TestMail.message("Ada", 1)));
         run(site, 5_000);
@@ -175,7 +175,7 @@ class OldSnapshotTests {
 
     @Test
     void rowThatCommitsLateIsNotOvertakenByTheNextRowOfItsSender() {
-        RelayedRoster site = slowSite(10);
+        RelayedShard site = slowSite(10);
         OutboxInserter sender = new OutboxInserter(table.database(), application);
         new JdbcTemplate(application).execute("BEGIN");
         sender.add(TestMail.send(SITES, TestMail.message("Ada", 1)));
@@ -194,7 +194,7 @@ class OldSnapshotTests {
     void rowsAreFoundIfTheLookupThreadGetsNoConnection() {
         Database lookups = spy(table.database());
         doThrow(new StoreException("Too many connections", false)).when(lookups).query(any());
-        RelayedRoster site = new RelayedRoster(table, lookups, 10);
+        RelayedShard site = new RelayedShard(table, lookups, 10);
         site.readMillis = SLOW_MILLIS;
         run(site, 2_000);
         site.send(SITES, "Bob", 1);
@@ -206,7 +206,7 @@ class OldSnapshotTests {
 
     @Test
     void relayWarnsOnceAndStopsScanningAfterTheReport(CapturedOutput output) {
-        RelayedRoster site = slowSite(10);
+        RelayedShard site = slowSite(10);
         run(site, 5_000);
 
         endReport();
@@ -220,7 +220,7 @@ class OldSnapshotTests {
 
     @Test
     void rowsThatNoTransactionKeepsCauseNoWarning(CapturedOutput output) {
-        RelayedRoster site = slowSite(10);
+        RelayedShard site = slowSite(10);
         site.step();
 
         endReport();
@@ -243,8 +243,8 @@ class OldSnapshotTests {
     @Test
     void slowReadsOfALongBacklogCauseNoWarning(CapturedOutput output) {
         sql.execute("TRUNCATE dispatch_outbox");
-        enlist(new RosterId("sites", 6), "'Elsewhere'", DEAD_ROWS);
-        RelayedRoster site = slowSite(10);
+        enlist(new ShardId("sites", 6), "'Elsewhere'", DEAD_ROWS);
+        RelayedShard site = slowSite(10);
         site.step();
         assertThat(site.scans).hasSize(1);
 
@@ -270,7 +270,7 @@ class OldSnapshotTests {
         endReport();
         beginImport(rows);
         limitPrivileges(mayReadSequence);
-        RelayedRoster site = slowSite(10);
+        RelayedShard site = slowSite(10);
         run(site, 5_000);
         new JdbcTemplate(application).execute("ROLLBACK");
         run(site, 5_000);
@@ -294,7 +294,7 @@ class OldSnapshotTests {
     void writerCausesAWarningWithoutTheSequenceWhenMoreRowsAreDeleted(CapturedOutput output) {
         beginImport(1);
         limitPrivileges(false);
-        RelayedRoster site = slowSite(10);
+        RelayedShard site = slowSite(10);
         run(site, 3_000);
 
         addAndDeleteRows(DEAD_ROWS);
@@ -320,9 +320,9 @@ class OldSnapshotTests {
         if (!hasDeletedRows) {
             sql.execute("TRUNCATE dispatch_outbox");
         }
-        enlist(new RosterId("sites", 6), "'Paused ' || n % 4", 256_000);
+        enlist(new ShardId("sites", 6), "'Paused ' || n % 4", 256_000);
         flushStatistics();
-        RelayedRoster site = slowSite(10);
+        RelayedShard site = slowSite(10);
         run(site, 5_000);
 
         long before = entriesVisited();
@@ -339,7 +339,7 @@ class OldSnapshotTests {
         endReport();
         new JdbcTemplate(report).execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
         addAndDeleteRows(before);
-        RelayedRoster site = slowSite(10);
+        RelayedShard site = slowSite(10);
         run(site, 5_000);
 
         addAndDeleteRows(after);
@@ -372,14 +372,14 @@ class OldSnapshotTests {
         sql.execute("SELECT txid_current()");
     }
 
-    private RelayedRoster slowSite(int maxMessages) {
-        RelayedRoster site = new RelayedRoster(table, maxMessages);
+    private RelayedShard slowSite(int maxMessages) {
+        RelayedShard site = new RelayedShard(table, maxMessages);
         site.readMillis = SLOW_MILLIS;
         return site;
     }
 
     /** Runs the relay, and the lookup thread between its steps. */
-    private static void run(RelayedRoster site, long millis) {
+    private static void run(RelayedShard site, long millis) {
         for (long end = site.now + millis; site.now < end; site.step()) {
             while (!site.scans.isEmpty()) {
                 site.scans.remove().run();
@@ -387,15 +387,15 @@ class OldSnapshotTests {
         }
     }
 
-    private void enlist(RosterId roster, String name, int rows) {
-        enlist(sql, roster, name, rows);
+    private void enlist(ShardId shard, String name, int rows) {
+        enlist(sql, shard, name, rows);
     }
 
     /** {@code name} is an expression of the number {@code n}. */
-    private static void enlist(JdbcTemplate session, RosterId roster, String name, int rows) {
+    private static void enlist(JdbcTemplate session, ShardId shard, String name, int rows) {
         session.update("""
                 INSERT INTO dispatch_outbox (kind, roster, name, operation, created_at, state, next_turn_at, schedule) \
-                SELECT ?, ?, %s, 'ENLIST', 1, '{}', 0, 0 FROM generate_series(1, ?) n""".formatted(name), roster.kind(), roster.key(), rows);
+                SELECT ?, ?, %s, 'ENLIST', 1, '{}', 0, 0 FROM generate_series(1, ?) n""".formatted(name), shard.kind(), shard.key(), rows);
     }
 
     /** Counts dead rows too. */

@@ -2,7 +2,7 @@ package dev.dispatch.engine.store.tables;
 
 import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.metrics.TaskFailures;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.sql.pool.ApplicationDatabase;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.fixtures.DispatchExtension;
@@ -17,7 +17,7 @@ import org.springframework.beans.factory.support.StaticListableBeanFactory;
 
 /** Adds the tables and stores of this package to what a test can open. */
 public final class OpenStores extends DispatchExtension {
-    static final RosterId SITES = new RosterId("sites", 5);
+    static final ShardId SITES = new ShardId("sites", 5);
 
     WorkerTable table(ApplicationDatabase database) {
         WorkerTable table = newTable(database);

@@ -3,7 +3,7 @@ package dev.dispatch.engine.store.tables;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.sql.pool.ApplicationDatabase;
@@ -33,7 +33,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
  */
 @Slow
 class QueryPlanTests {
-    private static final RosterId MAILS = new RosterId("mails", 0);
+    private static final ShardId MAILS = new ShardId("mails", 0);
     private static final int ROWS = 4_000;
 
     /** The driver prepares a statement at its fifth run, and the server keeps a plan after five more. */
@@ -68,7 +68,7 @@ class QueryPlanTests {
         sql.execute("ANALYZE dispatch_outbox");
         sql.execute("DELETE FROM dispatch_outbox");
         sql.execute(vacuum + " dispatch_outbox, dispatch_workers");
-        RelayedRoster site = new RelayedRoster(table, 10);
+        RelayedShard site = new RelayedShard(table, 10);
         for (int run = 0; run < WARM_UP; run++) {
             commit(1, 1);
             relay(site);
@@ -127,8 +127,8 @@ class QueryPlanTests {
 
     @Test
     void backlogsOfMessagesAreNotReadForOtherWorkers() {
-        RelayedRoster site = new RelayedRoster(table, 10);
-        site.send(new RosterId("sites", 6), "At another instance", ROWS);
+        RelayedShard site = new RelayedShard(table, 10);
+        site.send(new ShardId("sites", 6), "At another instance", ROWS);
         Runnable deliver = () -> {
             site.send(OpenStores.SITES, "Eve", 1);
             site.wake("Eve");
@@ -148,9 +148,9 @@ class QueryPlanTests {
 
     @Test
     void backlogOfANamesakeInAnotherKindIsNotReadToItsEnd() {
-        RelayedRoster site = new RelayedRoster(table, 10);
+        RelayedShard site = new RelayedShard(table, 10);
         site.send(MAILS, "Eve", ROWS);
-        site.send(new RosterId("tasks", 0), "Fay", ROWS);
+        site.send(new ShardId("tasks", 0), "Fay", ROWS);
         site.send(OpenStores.SITES, "Eve", 1);
 
         assertThat(rowsRead(() -> site.wake("Eve"))).isLessThan(ROWS / 4);
@@ -159,7 +159,7 @@ class QueryPlanTests {
 
     @Test
     void commitsBesideManyFullMailboxesReadFewRows() {
-        RelayedRoster site = new RelayedRoster(table, 1);
+        RelayedShard site = new RelayedShard(table, 1);
         IntStream.range(0, 200).forEach(number -> site.send(OpenStores.SITES, "Stalled " + number, 40));
         site.runFor(5_000);
         Runnable deliver = () -> {
@@ -222,7 +222,7 @@ class QueryPlanTests {
     }
 
     @Test
-    void saveOfOneRosterReadsNoOtherMarks() {
+    void saveOfOneShardReadsNoOtherVersions() {
         IntConsumer save = from -> assertThat(table.commit(0, Map.of(MAILS, Checkpoints.checkpoint(from)), 0))
                 .isEqualTo(new FencedTable.Committed());
         sql.execute("ALTER TABLE dispatch_marks SET (autovacuum_enabled = false)");
@@ -253,7 +253,7 @@ class QueryPlanTests {
     }
 
     /** Empties the outbox with the statements of the relay and the saves. */
-    private static void relay(RelayedRoster site) {
+    private static void relay(RelayedShard site) {
         int commands;
         do {
             commands = site.commands.size();

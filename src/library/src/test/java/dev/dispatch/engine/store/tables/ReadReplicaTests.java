@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
 import dev.dispatch.engine.sql.pool.ApplicationDatabase;
 import dev.dispatch.engine.store.outbox.table.OutboxRows;
 import dev.dispatch.engine.store.outbox.writer.CallerContext;
@@ -42,7 +42,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @SuppressWarnings("NullAway.Init") // set before all tests
 @Slow
 class ReadReplicaTests {
-    private static final RosterId ITEMS = new RosterId("items", 0);
+    private static final ShardId ITEMS = new ShardId("items", 0);
 
     private static Pgpool proxy;
 
@@ -110,7 +110,7 @@ class ReadReplicaTests {
             assertThat(table.commit(7, Map.of(ITEMS, Checkpoints.checkpoint(from, "Stale")), 0))
                     .isEqualTo(new FencedTable.StaleEpoch());
             assertThat(table.commit(0, Map.of(ITEMS, Checkpoints.checkpoint(from + 1, "Stale")), 0))
-                    .isEqualTo(new FencedTable.StaleMark());
+                    .isEqualTo(new FencedTable.StaleVersion());
             assertThat(table.commit(0, Map.of(ITEMS, Checkpoints.checkpoint(from, "Ada")), 0))
                     .isEqualTo(new FencedTable.Committed());
         }
@@ -118,18 +118,18 @@ class ReadReplicaTests {
     }
 
     @Test
-    void proxyDoesNotPassOnTheCommitOfAStaleSaveOfSeveralRosters() {
+    void proxyDoesNotPassOnTheCommitOfAStaleSaveOfSeveralShards() {
         WorkerTable table = OpenStores.newTable(new ApplicationDatabase(dispatch.pool(createDatabase("fences"))));
         table.open();
         for (int from = 0; from < 8; from++) { // until the driver has prepared the statements
-            assertThat(table.commit(7, twoRosters(from, "Stale"), 0)).isEqualTo(new FencedTable.StaleEpoch());
-            assertThat(table.commit(0, twoRosters(from + 1, "Stale"), 0)).isEqualTo(new FencedTable.StaleMark());
-            assertThat(table.commit(0, twoRosters(from, "Ada"), 0)).isEqualTo(new FencedTable.Committed());
+            assertThat(table.commit(7, twoShards(from, "Stale"), 0)).isEqualTo(new FencedTable.StaleEpoch());
+            assertThat(table.commit(0, twoShards(from + 1, "Stale"), 0)).isEqualTo(new FencedTable.StaleVersion());
+            assertThat(table.commit(0, twoShards(from, "Ada"), 0)).isEqualTo(new FencedTable.Committed());
         }
         assertThat(table.find(ITEMS, "Stale")).isEmpty();
     }
 
-    private static Map<RosterId, RosterCheckpoint> twoRosters(int from, String name) {
+    private static Map<ShardId, ShardCheckpoint> twoShards(int from, String name) {
         return Map.of(ITEMS, Checkpoints.checkpoint(from, name), OpenStores.SITES, Checkpoints.checkpoint(from, name));
     }
 

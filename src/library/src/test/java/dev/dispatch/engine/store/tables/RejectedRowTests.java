@@ -1,18 +1,18 @@
 package dev.dispatch.engine.store.tables;
 
 import static dev.dispatch.engine.store.tables.Checkpoints.checkpoint;
-import static dev.dispatch.engine.store.tables.Checkpoints.mark;
 import static dev.dispatch.engine.store.tables.Checkpoints.numbered;
+import static dev.dispatch.engine.store.tables.Checkpoints.version;
 import static dev.dispatch.engine.store.tables.Checkpoints.workers;
 import static dev.dispatch.engine.store.tables.OpenStores.SITES;
 import static dev.dispatch.fixtures.TestDatabase.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.RejectedWorker;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.StoreException;
@@ -20,7 +20,7 @@ import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.tables.FencedTable.Committed;
 import dev.dispatch.engine.store.tables.FencedTable.Outcome;
 import dev.dispatch.engine.store.tables.FencedTable.Rejected;
-import dev.dispatch.engine.store.tables.FencedTable.StaleMark;
+import dev.dispatch.engine.store.tables.FencedTable.StaleVersion;
 import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.Nightly;
@@ -57,11 +57,11 @@ class RejectedRowTests {
         sql = sql(url);
     }
 
-    private Outcome commit(RosterCheckpoint checkpoint) {
+    private Outcome commit(ShardCheckpoint checkpoint) {
         return table.commit(0, Map.of(SITES, checkpoint), 1);
     }
 
-    private void assertRejectsBob(RosterCheckpoint checkpoint, String reason) {
+    private void assertRejectsBob(ShardCheckpoint checkpoint, String reason) {
         List<?> before = sql.queryForList("SELECT * FROM dispatch_workers");
 
         assertThat(commit(checkpoint))
@@ -75,7 +75,7 @@ class RejectedRowTests {
                                         .hasLineCount(1)));
 
         assertThat(sql.queryForList("SELECT * FROM dispatch_workers")).isEqualTo(before);
-        assertThat(table.marks(Set.of(SITES))).containsValue(checkpoint.from());
+        assertThat(table.versions(Set.of(SITES))).containsValue(checkpoint.from());
     }
 
     @ParameterizedTest
@@ -94,7 +94,7 @@ class RejectedRowTests {
         assertRejectsBob(checkpoint(0, "Ada", "Bob", "Eve"), "picky");
 
         assertThat(commit(checkpoint(0, "Ada", "Eve"))).isEqualTo(new Committed());
-        assertThat(commit(checkpoint(0, "Bob"))).isEqualTo(new StaleMark());
+        assertThat(commit(checkpoint(0, "Bob"))).isEqualTo(new StaleVersion());
         assertRejectsBob(checkpoint(1, "Bob"), "picky");
     }
 
@@ -132,8 +132,15 @@ class RejectedRowTests {
         sql.execute("ALTER TABLE dispatch_workers ADD CONSTRAINT picky CHECK (name <> 'Bob' OR ended_at IS NULL)");
 
         assertRejectsBob(
-                new RosterCheckpoint(
-                        mark(1), mark(2), workers("Eve"), true, List.of(), List.of(), Checkpoints.NO_MAIL, List.of()),
+                new ShardCheckpoint(
+                        version(1),
+                        version(2),
+                        workers("Eve"),
+                        true,
+                        List.of(),
+                        List.of(),
+                        Checkpoints.NO_MAIL,
+                        List.of()),
                 "picky");
     }
 
@@ -145,7 +152,7 @@ class RejectedRowTests {
         List<WorkerSnapshot> workers = List.of(
                 WorkerTableTests.worker("Ada", 1, "{}", null, 0), WorkerTableTests.worker("Bob", 1, state, null, 0));
 
-        assertRejectsBob(checkpoint(Mark.NONE, workers, List.of()), "max_allowed_packet=16777216");
+        assertRejectsBob(checkpoint(ShardVersion.NONE, workers, List.of()), "max_allowed_packet=16777216");
     }
 
     @ParameterizedTest
@@ -162,8 +169,8 @@ class RejectedRowTests {
         open(TestDatabase.SQLITE);
         sql.execute(
                 "CREATE TRIGGER picky BEFORE INSERT ON dispatch_workers WHEN NEW.kind = 'mails' BEGIN SELECT RAISE(ABORT, 'picky'); END");
-        RosterId mails = new RosterId("mails", 0);
-        RosterCheckpoint many = checkpoint(0, numbered(Database.MAX_REJECTED + 9));
+        ShardId mails = new ShardId("mails", 0);
+        ShardCheckpoint many = checkpoint(0, numbered(Database.MAX_REJECTED + 9));
 
         assertThatThrownBy(() -> table.commit(0, Map.of(mails, many), 1))
                 .isInstanceOf(StoreException.class)
@@ -176,10 +183,10 @@ class RejectedRowTests {
 
     @Test
     void relayBacksOffWhileTheRowsOfARejectedWorkerStay() {
-        RelayedRoster site = new RelayedRoster(stores.opened(stores.pool(TestDatabase.H2.create(folder))), 1_000);
+        RelayedShard site = new RelayedShard(stores.opened(stores.pool(TestDatabase.H2.create(folder))), 1_000);
         site.send(SITES, "Bob", 1);
         site.step();
-        site.roster.saveLog().reject(List.of(new RejectedWorker("Bob", "No")));
+        site.shard.saveLog().reject(List.of(new RejectedWorker("Bob", "No")));
         site.send(SITES, "Bob", OutboxRelay.PAGE + 1);
         site.send(SITES, "Eve", 1);
 
@@ -187,7 +194,7 @@ class RejectedRowTests {
         assertThat(site.commands).hasSizeBetween(5, 20);
         assertThat(site.take("Eve")).hasSize(1);
 
-        site.roster.retryRejected();
+        site.shard.retryRejected();
         site.runFor(3_000);
         assertThat(site.take("Bob")).hasSize(OutboxRelay.PAGE + 2);
     }

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.store.tables;
 
 import static dev.dispatch.engine.store.tables.Checkpoints.checkpoint;
-import static dev.dispatch.engine.store.tables.Checkpoints.mark;
 import static dev.dispatch.engine.store.tables.Checkpoints.numbered;
+import static dev.dispatch.engine.store.tables.Checkpoints.version;
 import static dev.dispatch.engine.store.tables.Checkpoints.workers;
 import static dev.dispatch.engine.store.tables.OpenStores.SITES;
 import static dev.dispatch.fixtures.TestDatabase.sql;
@@ -11,14 +11,14 @@ import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.value.Mark;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.roster.ShardId;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.store.outbox.table.OutboxTable;
 import dev.dispatch.engine.store.tables.FencedTable.Committed;
 import dev.dispatch.engine.store.tables.FencedTable.Outcome;
 import dev.dispatch.engine.store.tables.FencedTable.StaleEpoch;
-import dev.dispatch.engine.store.tables.FencedTable.StaleMark;
+import dev.dispatch.engine.store.tables.FencedTable.StaleVersion;
 import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.testing.DatabaseSource;
 import java.nio.file.Path;
@@ -40,12 +40,12 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
-/** On each database, a save writes all or nothing, and only from the stored marks in the current epoch. */
+/** On each database, a save writes all or nothing, and only from the stored versions in the current epoch. */
 @ParameterizedClass
 @DatabaseSource({"POSTGRESQL |", "MYSQL | &useAffectedRows=true", "MARIADB |", "H2 |", "SQLITE | ?busy_timeout=30000"})
 class SaveTransactionTests {
-    private static final RosterId MAILS = new RosterId("mails", 5);
-    private static final RosterId OTHER_SITES = new RosterId("sites", 6);
+    private static final ShardId MAILS = new ShardId("mails", 5);
+    private static final ShardId OTHER_SITES = new ShardId("sites", 6);
     private static final long EPOCH = 7;
     private static final long NOW = 99;
     private static final Outcome COMMITTED = new Committed();
@@ -75,7 +75,7 @@ class SaveTransactionTests {
         return stores.opened(stores.pool(url));
     }
 
-    private Outcome commit(Map<RosterId, RosterCheckpoint> checkpoints) {
+    private Outcome commit(Map<ShardId, ShardCheckpoint> checkpoints) {
         return table.commit(EPOCH, checkpoints, NOW);
     }
 
@@ -96,43 +96,47 @@ class SaveTransactionTests {
     }
 
     @Test
-    void marksWorkersAndOutboxChangeTogether() {
-        assertThat(table.marks(Set.of())).isEmpty();
-        assertThat(table.marks(Set.of(SITES))).isEqualTo(Map.of(SITES, Mark.NONE));
+    void versionsWorkersAndOutboxChangeTogether() {
+        assertThat(table.versions(Set.of())).isEmpty();
+        assertThat(table.versions(Set.of(SITES))).isEqualTo(Map.of(SITES, ShardVersion.NONE));
         assertThat(commit(Map.of(SITES, checkpoint(0, "Ada"), OTHER_SITES, checkpoint(0))))
                 .isEqualTo(COMMITTED);
         assertThat(commit(Map.of(OTHER_SITES, checkpoint(1)))).isEqualTo(COMMITTED);
 
-        RosterCheckpoint relayed = checkpoint(mark(1), workers("Bob"), addToOutbox());
+        ShardCheckpoint relayed = checkpoint(version(1), workers("Bob"), addToOutbox());
         assertThat(commit(Map.of(SITES, relayed, OTHER_SITES, checkpoint(2), MAILS, checkpoint(0, "Eve"))))
                 .isEqualTo(COMMITTED);
 
-        assertThat(open().marks(Set.of(SITES, OTHER_SITES, MAILS)))
-                .isEqualTo(Map.of(SITES, mark(2), OTHER_SITES, mark(3), MAILS, mark(1)));
+        assertThat(open().versions(Set.of(SITES, OTHER_SITES, MAILS)))
+                .isEqualTo(Map.of(SITES, version(2), OTHER_SITES, version(3), MAILS, version(1)));
         assertThat(living()).containsExactly("Ada", "Bob", "Eve");
         assertThat(new OutboxTable(table.database()).backlog()).isEmpty();
     }
 
     @Test
-    void oneStaleMarkRefusesTheWholeSave() {
+    void oneStaleVersionRefusesTheWholeSave() {
         commit(Map.of(SITES, checkpoint(0), OTHER_SITES, checkpoint(0)));
-        RosterCheckpoint current = checkpoint(mark(1), workers("Bob"), addToOutbox());
+        ShardCheckpoint current = checkpoint(version(1), workers("Bob"), addToOutbox());
         List<?> before = content();
 
-        for (Mark stale : List.of(Mark.NONE, new Mark(2, mark(1).hash()), new Mark(1, mark(1).hash() + 1))) {
+        for (ShardVersion stale : List.of(
+                ShardVersion.NONE,
+                new ShardVersion(2, version(1).hash()),
+                new ShardVersion(1, version(1).hash() + 1))) {
             assertThat(commit(Map.of(SITES, current, OTHER_SITES, checkpoint(stale, workers("Eve"), List.of()))))
-                    .isEqualTo(new StaleMark());
+                    .isEqualTo(new StaleVersion());
         }
         assertThat(commit(Map.of(SITES, current, MAILS, checkpoint(1))))
-                .as("a missing mark")
-                .isEqualTo(new StaleMark());
+                .as("a missing version")
+                .isEqualTo(new StaleVersion());
 
         assertThat(content()).isEqualTo(before);
     }
 
     @Test
     void saveOfAnotherEpochChangesNothing() {
-        Map<RosterId, RosterCheckpoint> save = Map.of(SITES, checkpoint(Mark.NONE, workers("Bob"), addToOutbox()));
+        Map<ShardId, ShardCheckpoint> save =
+                Map.of(SITES, checkpoint(ShardVersion.NONE, workers("Bob"), addToOutbox()));
         List<?> before = content();
 
         assertThat(table.commit(EPOCH - 1, save, NOW)).isEqualTo(new StaleEpoch());
@@ -143,23 +147,27 @@ class SaveTransactionTests {
         assertThat(commit(save)).isEqualTo(new StaleEpoch());
     }
 
-    /** PostgreSQL has other statements for one mark and one row than for several. */
+    /** PostgreSQL has other statements for one version and one row than for several. */
     @Test
-    void staleMarkRefusesASaveOfOneRow() {
+    void staleVersionRefusesASaveOfOneRow() {
         commit(Map.of(SITES, checkpoint(0, "Ada"), OTHER_SITES, checkpoint(0)));
         List<?> before = content();
 
-        for (Mark stale : List.of(Mark.NONE, new Mark(2, mark(1).hash()), new Mark(1, mark(1).hash() + 1))) {
+        for (ShardVersion stale : List.of(
+                ShardVersion.NONE,
+                new ShardVersion(2, version(1).hash()),
+                new ShardVersion(1, version(1).hash() + 1))) {
             assertThat(commit(Map.of(SITES, checkpoint(stale, workers("Eve"), List.of()))))
-                    .isEqualTo(new StaleMark());
+                    .isEqualTo(new StaleVersion());
         }
         assertThat(commit(Map.of(MAILS, checkpoint(1, "Eve"))))
-                .as("a missing mark")
-                .isEqualTo(new StaleMark());
+                .as("a missing version")
+                .isEqualTo(new StaleVersion());
         assertThat(content()).isEqualTo(before);
 
         assertThat(commit(Map.of(SITES, checkpoint(1, "Eve")))).isEqualTo(COMMITTED);
-        assertThat(table.marks(Set.of(SITES, OTHER_SITES))).isEqualTo(Map.of(SITES, mark(2), OTHER_SITES, mark(1)));
+        assertThat(table.versions(Set.of(SITES, OTHER_SITES)))
+                .isEqualTo(Map.of(SITES, version(2), OTHER_SITES, version(1)));
     }
 
     @Test
@@ -187,9 +195,9 @@ class SaveTransactionTests {
 
         commit(Map.of(
                 SITES,
-                new RosterCheckpoint(
-                        mark(1),
-                        mark(2),
+                new ShardCheckpoint(
+                        version(1),
+                        version(2),
                         workers("Kept", "New"),
                         true,
                         List.of("Skipped"),
@@ -204,7 +212,7 @@ class SaveTransactionTests {
     @Test
     void saveOfManyStatementsIsOneTransaction() {
         String[] names = numbered(Integer.getInteger("rows", 3_001));
-        Map<RosterId, RosterCheckpoint> save = Map.of(SITES, checkpoint(0, names));
+        Map<ShardId, ShardCheckpoint> save = Map.of(SITES, checkpoint(0, names));
 
         assertThat(table.commit(EPOCH - 1, save, NOW)).isEqualTo(new StaleEpoch());
         assertThat(living()).isEmpty();
@@ -214,41 +222,41 @@ class SaveTransactionTests {
     }
 
     @Test
-    void oneOfTwoOwnersWinsEachMark() {
+    void oneOfTwoOwnersWinsEachVersion() {
         List<WorkerTable> owners = List.of(table, open());
         for (int from = 0; from < 20; from++) {
-            Map<RosterId, RosterCheckpoint> several = Map.of(
-                    SITES, checkpoint(from, "Ada"), MAILS, checkpoint(from), new RosterId("new", from), checkpoint(0));
-            Map<RosterId, RosterCheckpoint> one = Map.of(OTHER_SITES, checkpoint(from, "Bob"));
+            Map<ShardId, ShardCheckpoint> several = Map.of(
+                    SITES, checkpoint(from, "Ada"), MAILS, checkpoint(from), new ShardId("new", from), checkpoint(0));
+            Map<ShardId, ShardCheckpoint> one = Map.of(OTHER_SITES, checkpoint(from, "Bob"));
 
-            for (Map<RosterId, RosterCheckpoint> save : List.of(several, one)) {
+            for (Map<ShardId, ShardCheckpoint> save : List.of(several, one)) {
                 assertThat(owners.stream()
                                 .map(owner -> inBackground(() -> owner.commit(EPOCH, save, NOW)))
                                 .toList())
                         .map(CompletableFuture::join)
-                        .containsExactlyInAnyOrder(COMMITTED, new StaleMark());
+                        .containsExactlyInAnyOrder(COMMITTED, new StaleVersion());
             }
         }
     }
 
     @Test
     void epochChangesAmidContinuousSavesAndNoSaveCommitsAfterIt() {
-        Set<RosterId> rosters = Set.of(SITES, OTHER_SITES, MAILS);
+        Set<ShardId> shards = Set.of(SITES, OTHER_SITES, MAILS);
         List<CompletableFuture<Outcome>> owners =
-                rosters.stream().map(this::saveUntilRefused).toList();
-        await().until(() -> table.marks(rosters).values().stream().allMatch(mark -> mark.number() > 0));
+                shards.stream().map(this::saveUntilRefused).toList();
+        await().until(() -> table.versions(shards).values().stream().allMatch(version -> version.number() > 0));
 
         sql.update("UPDATE dispatch_cluster SET epoch = epoch + 1");
-        Map<RosterId, Mark> atTakeover = table.marks(rosters);
+        Map<ShardId, ShardVersion> atTakeover = table.versions(shards);
 
         assertThat(owners).map(CompletableFuture::join).containsOnly(new StaleEpoch());
-        assertThat(table.marks(rosters)).isEqualTo(atTakeover);
+        assertThat(table.versions(shards)).isEqualTo(atTakeover);
     }
 
-    private CompletableFuture<Outcome> saveUntilRefused(RosterId roster) {
+    private CompletableFuture<Outcome> saveUntilRefused(ShardId shard) {
         WorkerTable owner = open();
         return inBackground(() -> IntStream.range(0, 50_000)
-                .mapToObj(from -> owner.commit(EPOCH, Map.of(roster, checkpoint(from, "Ada")), NOW))
+                .mapToObj(from -> owner.commit(EPOCH, Map.of(shard, checkpoint(from, "Ada")), NOW))
                 .dropWhile(COMMITTED::equals)
                 .findFirst()
                 .orElse(COMMITTED));
@@ -259,7 +267,7 @@ class SaveTransactionTests {
     }
 
     @Test
-    void uncommittedMarkIsNotRead() throws SQLException {
+    void uncommittedVersionIsNotRead() throws SQLException {
         commit(Map.of(SITES, checkpoint(0)));
         HikariDataSource pool = stores.pool(url);
         pool.setTransactionIsolation("TRANSACTION_READ_UNCOMMITTED");
@@ -269,7 +277,7 @@ class SaveTransactionTests {
             other.setAutoCommit(false);
             save.execute("UPDATE dispatch_marks SET changes = 2");
 
-            assertThat(borrowing.marks(Set.of(SITES))).containsValue(mark(1));
+            assertThat(borrowing.versions(Set.of(SITES))).containsValue(version(1));
         }
     }
 
@@ -282,10 +290,10 @@ class SaveTransactionTests {
             assertThat(isolated.commit(0, Map.of(SITES, checkpoint(0, name)), NOW))
                     .isEqualTo(COMMITTED);
             assertThat(isolated.commit(0, Map.of(SITES, checkpoint(0, "Eve")), NOW))
-                    .isEqualTo(new StaleMark());
-            assertThat(isolated.marks(Set.of(SITES))).containsValue(mark(1));
+                    .isEqualTo(new StaleVersion());
+            assertThat(isolated.versions(Set.of(SITES))).containsValue(version(1));
         }
         assertThat(living()).containsExactly("Ada", "Bob");
-        assertThat(table.marks(Set.of(SITES))).containsValue(Mark.NONE);
+        assertThat(table.versions(Set.of(SITES))).containsValue(ShardVersion.NONE);
     }
 }

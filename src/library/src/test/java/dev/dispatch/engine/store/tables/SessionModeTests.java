@@ -77,7 +77,7 @@ class SessionModeTests {
             assertThat(table.commit(7, Map.of(SITES, Checkpoints.checkpoint(from, "Stale")), 0))
                     .isEqualTo(new FencedTable.StaleEpoch());
             assertThat(table.commit(0, Map.of(SITES, Checkpoints.checkpoint(from + 1, "Stale")), 0))
-                    .isEqualTo(new FencedTable.StaleMark());
+                    .isEqualTo(new FencedTable.StaleVersion());
             assertDefaultSettings();
             OpenStores.save(table, "Ada");
         }

@@ -3,8 +3,8 @@ package dev.dispatch.engine.store.tables;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.roster.ShardId;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /** The tables of messages and of idempotency keys in a simulated database. */
 public final class SimulatedMail {
 
-    private record Row(RosterId roster, Envelope envelope) {}
+    private record Row(ShardId shard, Envelope envelope) {}
 
     private final Map<UUID, Row> messages = new LinkedHashMap<>();
     private final Map<Object, UsedKey> keys = new HashMap<>();
@@ -29,12 +29,12 @@ public final class SimulatedMail {
         keys.putAll(other.keys);
     }
 
-    void write(RosterId roster, RosterCheckpoint.Mail mail, boolean isFull) {
+    void write(ShardId shard, ShardCheckpoint.Mail mail, boolean isFull) {
         if (isFull) {
-            messages.values().removeIf(row -> row.roster().equals(roster));
+            messages.values().removeIf(row -> row.shard().equals(shard));
         }
         mail.removed().forEach(removed -> messages.remove(removed.id()));
-        mail.messages().forEach(envelope -> messages.put(envelope.id(), new Row(roster, stored(envelope))));
+        mail.messages().forEach(envelope -> messages.put(envelope.id(), new Row(shard, stored(envelope))));
         mail.keys().forEach(key -> keys.put(key.identity(), key));
     }
 
@@ -63,9 +63,9 @@ public final class SimulatedMail {
         return messages.values().stream().map(Row::envelope);
     }
 
-    List<Envelope> messagesOf(RosterId roster) {
+    List<Envelope> messagesOf(ShardId shard) {
         return messages.values().stream()
-                .filter(row -> row.roster().equals(roster))
+                .filter(row -> row.shard().equals(shard))
                 .map(Row::envelope)
                 .sorted(Comparator.comparingLong(Envelope::position))
                 .toList();

@@ -2,13 +2,13 @@ package dev.dispatch.engine.store.tables;
 
 import dev.dispatch.engine.model.mailbox.Erasure;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.FollowUp;
-import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerId;
@@ -43,7 +43,7 @@ public final class SimulatedRows {
 
     public final Map<String, FencedTable.Row> workers = new TreeMap<>();
     public final Map<Long, OutboxRow> outbox = new TreeMap<>();
-    public final Map<RosterId, Mark> marks = new TreeMap<>();
+    public final Map<ShardId, ShardVersion> versions = new TreeMap<>();
     public final Map<UUID, InstanceTable.InstanceRow> instances = new LinkedHashMap<>();
     public final SimulatedMail mail = new SimulatedMail();
     public MemberList list = MemberList.NONE;
@@ -61,7 +61,7 @@ public final class SimulatedRows {
         SimulatedRows copy = new SimulatedRows();
         copy.workers.putAll(workers);
         copy.outbox.putAll(outbox);
-        copy.marks.putAll(marks);
+        copy.versions.putAll(versions);
         copy.instances.putAll(instances);
         copy.reports.putAll(reports);
         copy.mail.addAll(mail);
@@ -77,32 +77,32 @@ public final class SimulatedRows {
         return row == null ? null : row.worker();
     }
 
-    public Mark mark(RosterId roster) {
-        return marks.getOrDefault(roster, Mark.NONE);
+    public ShardVersion version(ShardId shard) {
+        return versions.getOrDefault(shard, ShardVersion.NONE);
     }
 
     /** See {@link FencedTable#commit}. */
-    public FencedTable.Outcome commit(long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now) {
+    public FencedTable.Outcome commit(long epoch, Map<ShardId, ShardCheckpoint> checkpoints, long now) {
         if (epoch != list.epoch()) {
             return new FencedTable.StaleEpoch();
         }
         if (checkpoints.entrySet().stream()
-                .anyMatch(each -> !mark(each.getKey()).equals(each.getValue().from()))) {
-            return new FencedTable.StaleMark();
+                .anyMatch(each -> !version(each.getKey()).equals(each.getValue().from()))) {
+            return new FencedTable.StaleVersion();
         }
-        checkpoints.forEach((roster, checkpoint) -> {
+        checkpoints.forEach((shard, checkpoint) -> {
             for (Erasure erasure : checkpoint.mail().erasures()) {
                 workers.remove(erasure.name());
                 outbox.values().removeIf(row -> row.name().equals(erasure.name()));
             }
             if (checkpoint.isFull()) {
-                workersOf(roster).stream().filter(WorkerSnapshot::isAlive).forEach(worker -> put(roster, worker, now));
+                workersOf(shard).stream().filter(WorkerSnapshot::isAlive).forEach(worker -> put(shard, worker, now));
             }
-            checkpoint.workers().forEach(worker -> put(roster, worker, worker.endedAt()));
+            checkpoint.workers().forEach(worker -> put(shard, worker, worker.endedAt()));
             checkpoint.receipts().forEach(receipt -> outbox.remove(receipt.id()));
-            mail.write(roster, checkpoint.mail(), checkpoint.isFull());
+            mail.write(shard, checkpoint.mail(), checkpoint.isFull());
             checkpoint.mail().followUps().forEach(this::addToOutbox);
-            marks.put(roster, checkpoint.to());
+            versions.put(shard, checkpoint.to());
         });
         return new FencedTable.Committed();
     }
@@ -117,21 +117,21 @@ public final class SimulatedRows {
         outbox.put(
                 id,
                 new OutboxRow(
-                        id, row.roster(), row.operation(), row.createdAt(), row.name(), row.worker(), row.message()));
+                        id, row.shard(), row.operation(), row.createdAt(), row.name(), row.worker(), row.message()));
     }
 
-    List<WorkerSnapshot> workersOf(RosterId roster) {
+    List<WorkerSnapshot> workersOf(ShardId shard) {
         return workers.values().stream()
-                .filter(row -> row.roster().equals(roster))
+                .filter(row -> row.shard().equals(shard))
                 .map(FencedTable.Row::worker)
                 .toList();
     }
 
-    private void put(RosterId roster, WorkerSnapshot worker, long endedAt) {
+    private void put(ShardId shard, WorkerSnapshot worker, long endedAt) {
         workers.put(
                 worker.name(),
                 new FencedTable.Row(
-                        roster,
+                        shard,
                         new WorkerSnapshot(
                                 worker.name(),
                                 stored(worker.entry()),
@@ -183,7 +183,7 @@ public final class SimulatedRows {
                 .map(OutboxRow::operation)
                 .toList();
         return new PendingRow(
-                row.roster(),
+                row.shard(),
                 new OutboxReceipt(name, row.id(), row.createdAt()),
                 row.operation().name(),
                 Objects.requireNonNullElse(row.worker(), new NewWorker(name, new byte[0], Deadline.planned(0, 0))),

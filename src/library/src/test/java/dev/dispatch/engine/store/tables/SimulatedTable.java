@@ -1,9 +1,9 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.roster.RosterId;
-import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.roster.ShardId;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
 import dev.dispatch.engine.sql.Database;
@@ -50,8 +50,8 @@ public abstract class SimulatedTable implements FencedTable {
             }
 
             @Override
-            public OutboxPage readPass(Set<RosterId> rosters, WorkerBackoff backoff) {
-                return OutboxPage.of(read(rows -> rows.outbox(worker -> rosters.contains(worker.roster()))));
+            public OutboxPage readPass(Set<ShardId> shards, WorkerBackoff backoff) {
+                return OutboxPage.of(read(rows -> rows.outbox(worker -> shards.contains(worker.shard()))));
             }
         };
         return new OutboxRelay(pages, this::findRepeats, kinds, clock);
@@ -69,27 +69,27 @@ public abstract class SimulatedTable implements FencedTable {
     }
 
     @Override
-    public Map<RosterId, Mark> marks(Set<RosterId> rosters) {
-        return rosters.isEmpty()
+    public Map<ShardId, ShardVersion> versions(Set<ShardId> shards) {
+        return shards.isEmpty()
                 ? Map.of()
-                : read(rows -> rosters.stream().collect(Collectors.toMap(id -> id, rows::mark)));
+                : read(rows -> shards.stream().collect(Collectors.toMap(id -> id, rows::version)));
     }
 
     @Override
-    public void fill(Map<RosterId, WorkerRoster> empty, long now, Consumer<Map<RosterId, WorkerRoster>> receiver) {
-        List<PendingRow> outbox = read(rows -> rows.outbox(worker -> empty.containsKey(worker.roster())));
-        empty.forEach((id, roster) -> {
-            read(rows -> rows.workersOf(id)).forEach(roster::restore);
-            read(rows -> rows.mail.messagesOf(id)).forEach(roster.mail()::restore);
+    public void fill(Map<ShardId, Shard> empty, long now, Consumer<Map<ShardId, Shard>> receiver) {
+        List<PendingRow> outbox = read(rows -> rows.outbox(worker -> empty.containsKey(worker.shard())));
+        empty.forEach((id, shard) -> {
+            read(rows -> rows.workersOf(id)).forEach(shard::restore);
+            read(rows -> rows.mail.messagesOf(id)).forEach(shard.mail()::restore);
             outbox.stream()
-                    .filter(row -> row.roster().equals(id) && row.message() == null)
-                    .forEach(row -> roster.outbox().holdAfterLoad(row.receipt().name()));
-            receiver.accept(Map.of(id, roster));
+                    .filter(row -> row.shard().equals(id) && row.message() == null)
+                    .forEach(row -> shard.outbox().holdAfterLoad(row.receipt().name()));
+            receiver.accept(Map.of(id, shard));
         });
     }
 
     @Override
-    public Optional<WorkerSnapshot> find(RosterId roster, String name) {
+    public Optional<WorkerSnapshot> find(ShardId shard, String name) {
         return read(rows -> Optional.ofNullable(rows.worker(name)));
     }
 
@@ -128,7 +128,7 @@ public abstract class SimulatedTable implements FencedTable {
     }
 
     @Override
-    public boolean createsFile(Set<RosterId> own) {
+    public boolean createsFile(Set<ShardId> own) {
         return false;
     }
 
@@ -138,12 +138,12 @@ public abstract class SimulatedTable implements FencedTable {
     }
 
     @Override
-    public long heapBytes(RosterId id) {
+    public long heapBytes(ShardId id) {
         return read(rows -> {
-            WorkerRoster roster = WorkerRoster.stored(Mark.NONE, 1);
-            rows.workersOf(id).forEach(roster::restore);
-            rows.mail.messagesOf(id).forEach(roster.mail()::restore);
-            return roster.bytes().total();
+            Shard shard = Shard.stored(ShardVersion.NONE, 1);
+            rows.workersOf(id).forEach(shard::restore);
+            rows.mail.messagesOf(id).forEach(shard.mail()::restore);
+            return shard.bytes().total();
         });
     }
 }

@@ -4,13 +4,13 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.FollowUp;
-import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.ShardCheckpoint;
+import dev.dispatch.engine.model.value.ShardVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Makes and commits mail without a roster. */
+/** Makes and commits mail without a shard. */
 final class TestMail {
 
     private TestMail() {}
@@ -44,17 +44,17 @@ final class TestMail {
                 .toList();
     }
 
-    static OutboxRow send(RosterId roster, Message message) {
+    static OutboxRow send(ShardId shard, Message message) {
         NewWorker initial = new NewWorker(message.name(), new byte[] {'0'}, Deadline.planned(Deadline.NEVER, 1));
-        return new OutboxRow(0, roster, OutboxRow.Operation.SEND, 1, message.name(), initial, message);
+        return new OutboxRow(0, shard, OutboxRow.Operation.SEND, 1, message.name(), initial, message);
     }
 
-    static RosterCheckpoint.Mail messages(List<Envelope> messages) {
-        return new RosterCheckpoint.Mail(messages, List.of(), List.of(), List.of(), List.of());
+    static ShardCheckpoint.Mail messages(List<Envelope> messages) {
+        return new ShardCheckpoint.Mail(messages, List.of(), List.of(), List.of(), List.of());
     }
 
-    static RosterCheckpoint.Mail removals(List<Envelope> messages) {
-        return new RosterCheckpoint.Mail(
+    static ShardCheckpoint.Mail removals(List<Envelope> messages) {
+        return new ShardCheckpoint.Mail(
                 List.of(),
                 messages.stream()
                         .map(each -> new RemovedMessage(each.name(), each.id()))
@@ -64,12 +64,12 @@ final class TestMail {
                 List.of());
     }
 
-    static RosterCheckpoint.Mail keys(List<UsedKey> keys) {
-        return new RosterCheckpoint.Mail(List.of(), List.of(), keys, List.of(), List.of());
+    static ShardCheckpoint.Mail keys(List<UsedKey> keys) {
+        return new ShardCheckpoint.Mail(List.of(), List.of(), keys, List.of(), List.of());
     }
 
-    static RosterCheckpoint.Mail followUps(List<OutboxRow> rows) {
-        return new RosterCheckpoint.Mail(
+    static ShardCheckpoint.Mail followUps(List<OutboxRow> rows) {
+        return new ShardCheckpoint.Mail(
                 List.of(),
                 List.of(),
                 List.of(),
@@ -79,10 +79,10 @@ final class TestMail {
                 List.of());
     }
 
-    static RosterCheckpoint checkpoint(Mark from, RosterCheckpoint.Mail mail, String... workers) {
-        return new RosterCheckpoint(
+    static ShardCheckpoint checkpoint(ShardVersion from, ShardCheckpoint.Mail mail, String... workers) {
+        return new ShardCheckpoint(
                 from,
-                Checkpoints.mark(from.number() + 1),
+                Checkpoints.version(from.number() + 1),
                 Checkpoints.workers(workers),
                 false,
                 List.of(),
@@ -92,19 +92,18 @@ final class TestMail {
     }
 
     /** Looks up keys of a worker in one query. */
-    static Map<KeyTable.Id, Long> expiries(WorkerTable table, RosterId roster, String name, String... keys) {
+    static Map<KeyTable.Id, Long> expiries(WorkerTable table, ShardId shard, String name, String... keys) {
         List<KeyTable.Id> ids = Stream.of(keys)
-                .map(key -> KeyTable.Id.of(roster.kind(), name, key))
+                .map(key -> KeyTable.Id.of(shard.kind(), name, key))
                 .toList();
         return table.database().query(jdbc -> KeyTable.find(table.database(), jdbc, ids)).entrySet().stream()
                 .collect(Collectors.toMap(
                         Map.Entry::getKey, found -> found.getValue().expiresAt()));
     }
 
-    /** Commits from the stored mark. */
-    static FencedTable.Outcome commit(
-            WorkerTable table, RosterId roster, RosterCheckpoint.Mail mail, String... workers) {
-        Mark from = Objects.requireNonNull(table.marks(Set.of(roster)).get(roster));
-        return table.commit(0, Map.of(roster, checkpoint(from, mail, workers)), 0);
+    /** Commits from the stored version. */
+    static FencedTable.Outcome commit(WorkerTable table, ShardId shard, ShardCheckpoint.Mail mail, String... workers) {
+        ShardVersion from = Objects.requireNonNull(table.versions(Set.of(shard)).get(shard));
+        return table.commit(0, Map.of(shard, checkpoint(from, mail, workers)), 0);
     }
 }

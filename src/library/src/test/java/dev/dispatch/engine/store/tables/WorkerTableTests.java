@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.model.Selections;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.query.Paging;
 import dev.dispatch.engine.model.query.SearchText;
 import dev.dispatch.engine.model.query.Selection;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.ManualRuns;
-import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.ShardVersion;
 import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.WaitReason;
 import dev.dispatch.engine.model.value.WorkerEntry;
@@ -67,7 +67,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 class WorkerTableTests {
     private static final long NOW = 1_764_300_000_123L;
     private static final long DAY = 86_400_000;
-    private static final RosterId SITES = new RosterId("sites", 5);
+    private static final ShardId SITES = new ShardId("sites", 5);
 
     /** The tests of a database share its tables. */
     private static final Map<String, String> URLS = new HashMap<>();
@@ -127,19 +127,19 @@ class WorkerTableTests {
         Checkpoints.save(table, Map.of(SITES, List.of(workers)));
     }
 
-    private WorkerRoster load(RosterId roster) {
-        return Objects.requireNonNull(load(Set.of(roster)).get(roster));
+    private Shard load(ShardId shard) {
+        return Objects.requireNonNull(load(Set.of(shard)).get(shard));
     }
 
-    private Map<RosterId, WorkerRoster> load(Set<RosterId> rosters) {
-        Map<RosterId, WorkerRoster> loaded = new HashMap<>();
-        Map<RosterId, WorkerRoster> empty =
-                rosters.stream().collect(Collectors.toMap(id -> id, id -> WorkerRoster.stored(Mark.NONE, 1)));
+    private Map<ShardId, Shard> load(Set<ShardId> shards) {
+        Map<ShardId, Shard> loaded = new HashMap<>();
+        Map<ShardId, Shard> empty =
+                shards.stream().collect(Collectors.toMap(id -> id, id -> Shard.stored(ShardVersion.NONE, 1)));
         table.fill(
                 empty,
                 NOW,
                 complete -> complete.forEach(
-                        (id, roster) -> assertThat(loaded.put(id, roster)).isNull()));
+                        (id, shard) -> assertThat(loaded.put(id, shard)).isNull()));
         return loaded;
     }
 
@@ -153,18 +153,20 @@ class WorkerTableTests {
         WorkerEntry.Failure failure = new WorkerEntry.Failure(2, NOW - 9, NOW - 8, NOW - 7, "Timeout \"äöü\" 🦸", 0);
         save(worker("Idle", 1, "{}", null, 0), worker("Failing", 1, "[1]", failure, 0));
 
-        WorkerRoster loaded = load(SITES);
+        Shard loaded = load(SITES);
         assertThat(loaded.size()).isEqualTo(2);
         assertThat(loaded.find("Idle")).usingRecursiveComparison().isEqualTo(worker("Idle", 1, "{}", null, 0));
         assertThat(loaded.find("Failing"))
                 .usingRecursiveComparison()
                 .isEqualTo(worker("Failing", 1, "[1]", failure, 0));
-        assertThat(load(new RosterId("sites", 6)).size()).isZero();
-        assertThat(load(new RosterId("mails", 5)).size()).isZero();
+        assertThat(load(new ShardId("sites", 6)).size()).isZero();
+        assertThat(load(new ShardId("mails", 5)).size()).isZero();
         assertThat(new WorkerQueries(table.database()).kinds()).containsExactly("sites");
     }
 
-    /** Version, end, enlistment and turn each rise or fall. The marks decide the order of saves, so no column does. */
+    /**
+     * Version, end, enlistment and turn each rise or fall. The versions decide the order of saves, so no column does.
+     */
     @Test
     void anyRowIsReplacedWhole() {
         List<WorkerSnapshot> olds = new ArrayList<>();
@@ -212,17 +214,17 @@ class WorkerTableTests {
         List<WorkerSnapshot> workers = names.stream()
                 .map(name -> worker(name, 1, "" + names.indexOf(name), null, 0))
                 .toList();
-        Map<RosterId, List<WorkerSnapshot>> saved =
-                names.stream().collect(Collectors.toMap(kind -> new RosterId(kind, 5), kind -> workers));
+        Map<ShardId, List<WorkerSnapshot>> saved =
+                names.stream().collect(Collectors.toMap(kind -> new ShardId(kind, 5), kind -> workers));
 
         Checkpoints.save(table, saved);
 
         assertThat(new WorkerQueries(table.database()).kinds()).containsExactlyInAnyOrderElementsOf(names);
         assertThat(load(saved.keySet()))
                 .hasSameSizeAs(names)
-                .allSatisfy((id, roster) -> assertThat(roster.living()).containsExactlyInAnyOrderElementsOf(workers));
+                .allSatisfy((id, shard) -> assertThat(shard.living()).containsExactlyInAnyOrderElementsOf(workers));
 
-        workers.forEach(worker -> assertThat(table.find(new RosterId("Ada", 5), worker.name()))
+        workers.forEach(worker -> assertThat(table.find(new ShardId("Ada", 5), worker.name()))
                 .get()
                 .usingRecursiveComparison()
                 .isEqualTo(worker));
@@ -298,14 +300,14 @@ class WorkerTableTests {
 
     /** Java and the databases sort the last two kinds differently. Large states make pages of 500 rows. */
     @Test
-    void anyRostersAreLoadedWholeAcrossPages() {
+    void anyShardsAreLoadedWholeAcrossPages() {
         Random random = new Random(1);
-        Map<RosterId, List<WorkerSnapshot>> saved = new TreeMap<>();
+        Map<ShardId, List<WorkerSnapshot>> saved = new TreeMap<>();
         for (String kind : List.of("Z", "a", "a b", "\uFF21", "🦸")) {
             for (int key : List.of(2, 10, 11)) {
                 int size = List.of(0, 1, 499, 500, 1_001).get(random.nextInt(5));
                 saved.put(
-                        new RosterId(kind, key),
+                        new ShardId(kind, key),
                         IntStream.range(0, size)
                                 .mapToObj(place -> worker("w" + place, 1, "1", null, 0))
                                 .toList());
@@ -315,12 +317,12 @@ class WorkerTableTests {
         Checkpoints.save(table, saved);
 
         for (int oneIn : List.of(1, 2, 2, 3, 5)) {
-            Set<RosterId> own = saved.keySet().stream()
+            Set<ShardId> own = saved.keySet().stream()
                     .filter(id -> random.nextInt(oneIn) == 0)
                     .collect(Collectors.toSet());
             assertThat(load(own))
                     .containsOnlyKeys(own)
-                    .allSatisfy((id, roster) -> assertThat(saved.get(id)).hasSize(roster.size()));
+                    .allSatisfy((id, shard) -> assertThat(saved.get(id)).hasSize(shard.size()));
         }
     }
 
@@ -333,9 +335,9 @@ class WorkerTableTests {
     }
 
     @Test
-    void deletionKeepsRecentEndsAndOtherRosters() {
+    void deletionKeepsRecentEndsAndOtherShards() {
         List<WorkerSnapshot> old = List.of(worker("Old", 1, "1", null, NOW - 4_000_000));
-        Checkpoints.save(table, Map.of(SITES, old, new RosterId("sites", 6), old, new RosterId("mails", 5), old));
+        Checkpoints.save(table, Map.of(SITES, old, new ShardId("sites", 6), old, new ShardId("mails", 5), old));
         save(worker("Recent", 1, "1", null, NOW - 1));
 
         Checkpoints.cleanUp(table.cleanups(), Set.of(SITES), NOW);
@@ -347,8 +349,8 @@ class WorkerTableTests {
 
     @ParameterizedTest
     @ValueSource(strings = {"sites", "mails"})
-    void rosterThatArrivesBetweenTwoCleanupsDoesNotWaitForTheSecond(String kind) {
-        RosterId arriving = new RosterId(kind, 6);
+    void shardThatArrivesBetweenTwoCleanupsDoesNotWaitForTheSecond(String kind) {
+        ShardId arriving = new ShardId(kind, 6);
         Checkpoints.save(table, Map.of(arriving, List.of(ended("Old", NOW - DAY))));
         Checkpoints.cleanUp(table.cleanups(), Set.of(SITES), NOW);
         assertThat(rows()).containsExactly("Old");
@@ -359,8 +361,8 @@ class WorkerTableTests {
     }
 
     @Test
-    void rosterThatLeavesDuringACleanupIsCleanedWhenItReturns() {
-        RosterId moving = new RosterId("sites", 6);
+    void shardThatLeavesDuringACleanupIsCleanedWhenItReturns() {
+        ShardId moving = new ShardId("sites", 6);
         Checkpoints.save(table, Map.of(moving, List.of(ended("Old", NOW - DAY))));
         EndedWorkerCleanup ends = new EndedWorkerCleanup(table::database);
         assertThat(ends.runBatch(Set.of(SITES, moving), 2, NOW)).isTrue();
@@ -384,7 +386,7 @@ class WorkerTableTests {
     void endsStayForTheTimeOfTheirKindButAtLeastAnHour() {
         table.setKinds(Map.of("sites", Duration.ofDays(7), "mails", Duration.ZERO));
         save(ended("Week", NOW - 7 * DAY), ended("Older", NOW - 7 * DAY - 1), worker("Ada", 1, "1", null, 0));
-        RosterId mails = new RosterId("mails", 5);
+        ShardId mails = new ShardId("mails", 5);
         Checkpoints.save(
                 table, Map.of(mails, List.of(ended("Hour", NOW - 3_600_000), ended("Earlier", NOW - 3_600_001))));
 
@@ -395,9 +397,9 @@ class WorkerTableTests {
 
     @Test
     void onlyTheLatestEndsOfAKindStayBeyondTheHour() {
-        RosterId other = new RosterId("sites", 6);
+        ShardId other = new ShardId("sites", 6);
         Checkpoints.save(table, Map.of(other, List.of(ended("Second", NOW - 2 * DAY))));
-        Checkpoints.save(table, Map.of(new RosterId("mails", 5), List.of(ended("Mail", NOW))));
+        Checkpoints.save(table, Map.of(new ShardId("mails", 5), List.of(ended("Mail", NOW))));
         save(
                 ended("First", NOW - DAY),
                 ended("Third", NOW - 3 * DAY),
@@ -417,20 +419,20 @@ class WorkerTableTests {
     @Test
     void kindsAreThoseWithLivingWorkers() {
         save(worker("Ada", 1, "1", null, 0), worker("Bob", 1, "1", null, 0), ended("Cy", NOW));
-        Checkpoints.save(table, Map.of(new RosterId("mails", 5), List.of(ended("Mail", NOW))));
-        Checkpoints.save(table, Map.of(new RosterId("Sites", 1), List.of(worker("Ada", 1, "1", null, 0))));
-        Checkpoints.save(table, Map.of(new RosterId("tasks", 9), List.of(worker("Ada", 1, "1", null, 0))));
+        Checkpoints.save(table, Map.of(new ShardId("mails", 5), List.of(ended("Mail", NOW))));
+        Checkpoints.save(table, Map.of(new ShardId("Sites", 1), List.of(worker("Ada", 1, "1", null, 0))));
+        Checkpoints.save(table, Map.of(new ShardId("tasks", 9), List.of(worker("Ada", 1, "1", null, 0))));
 
         assertThat(new WorkerQueries(table.database()).kinds()).containsExactlyInAnyOrder("Sites", "sites", "tasks");
     }
 
     @Test
     void loadTellsKindsApartThatDifferOnlyInCase() {
-        RosterId upper = new RosterId("Sites", SITES.key());
+        ShardId upper = new ShardId("Sites", SITES.key());
         save(worker("Ada", 1, "1", null, 0));
         Checkpoints.save(table, Map.of(upper, List.of(worker("Bob", 1, "1", null, 0))));
 
-        Map<RosterId, WorkerRoster> loaded = load(Set.of(upper, SITES));
+        Map<ShardId, Shard> loaded = load(Set.of(upper, SITES));
 
         assertThat(Objects.requireNonNull(loaded.get(upper)).names(Selection.ALL))
                 .containsExactly("Bob");
@@ -454,8 +456,8 @@ class WorkerTableTests {
     @Test
     void endsAreFoundAndListedLatestFirst() {
         save(ended("b", NOW - 1), ended("c", NOW - DAY), ended("Old", NOW - DAY - 1), worker("Ada", 1, "1", null, 0));
-        Checkpoints.save(table, Map.of(new RosterId("sites", 6), List.of(ended("a", NOW - 1), ended("d", NOW))));
-        Checkpoints.save(table, Map.of(new RosterId("mails", 5), List.of(ended("a", NOW - 1))));
+        Checkpoints.save(table, Map.of(new ShardId("sites", 6), List.of(ended("a", NOW - 1), ended("d", NOW))));
+        Checkpoints.save(table, Map.of(new ShardId("mails", 5), List.of(ended("a", NOW - 1))));
 
         assertThat(listed("", NOW - DAY, 0, 10)).containsExactly("d", "b", "a", "c");
         assertThat(listed("", NOW - DAY, 0, 2)).containsExactly("d", "b");

@@ -7,7 +7,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Shard;
 import dev.dispatch.engine.model.schedule.WallClock;
 import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.ManualRuns;
@@ -15,7 +15,7 @@ import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.WaitReason;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerSnapshot;
-import dev.dispatch.engine.testkit.ManualRoster;
+import dev.dispatch.engine.testkit.ManualShard;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.worker.Schedule;
@@ -82,8 +82,8 @@ class ScheduleReviewTests {
     }
 
     private ScheduleReview<?> newInstance() {
-        ManualRoster<?> roster = (ManualRoster<?>) field(workers, "rosters");
-        return new ScheduleReview<>(roster.kind(), roster, new WallClock(workers::now));
+        ManualShard<?> shard = (ManualShard<?>) field(workers, "shards");
+        return new ScheduleReview<>(shard.kind(), shard, new WallClock(workers::now));
     }
 
     private void enlistAda(Schedule first, Duration time) {
@@ -119,11 +119,11 @@ class ScheduleReviewTests {
 
     private void deployAsJob(Schedule next) {
         schedule = () -> next;
-        ManualRoster<?> roster = (ManualRoster<?>) field(workers, "rosters");
-        WorkerKind<?> jobs = roster.kind()
+        ManualShard<?> shard = (ManualShard<?>) field(workers, "shards");
+        WorkerKind<?> jobs = shard.kind()
                 .asRecurring(
-                        Map.of("Ada", roster.kind().settings()), workers.now().toEpochMilli());
-        new ScheduleReview<>(jobs, roster, new WallClock(workers::now))
+                        Map.of("Ada", shard.kind().settings()), workers.now().toEpochMilli());
+        new ScheduleReview<>(jobs, shard, new WallClock(workers::now))
                 .run(Set.of(0), THIS_INSTANCE, List.of(THIS_INSTANCE));
     }
 
@@ -240,7 +240,7 @@ class ScheduleReviewTests {
     }
 
     @Test
-    void rosterIsReviewedAgainWhenAnOlderVersionHasLeft() {
+    void shardIsReviewedAgainWhenAnOlderVersionHasLeft() {
         ScheduleReview<?> review = newInstance();
         review.run(Set.of(0), THIS_INSTANCE, List.of(new UUID(0, 2), THIS_INSTANCE));
         enlistAda(YEARLY, Duration.ZERO); // at the other instance
@@ -312,7 +312,7 @@ class ScheduleReviewTests {
                 0,
                 null,
                 null);
-        ((WorkerRoster) field(field(workers, "rosters"), "roster"))
+        ((Shard) field(field(workers, "shards"), "shard"))
                 .restore(new WorkerSnapshot(name, task, 1, 0, next.at(), 0, null));
     }
 

@@ -103,7 +103,7 @@ class RateLimitTests {
     }
 
     @Test
-    void neitherIdlingNorAFreezeNorALateExchangeEndsInABurst() {
+    void neitherIdlingNorAFreezeNorALatePollEndsInABurst() {
         Instance instance = new Instance(100);
         instance.due = 50;
         assertThat(pass(10_000, instance)).isEqualTo(50);
@@ -118,7 +118,7 @@ class RateLimitTests {
     }
 
     @Test
-    void lowRateDoesNotLoseItsSlotToASlowExchange() {
+    void lowRateDoesNotLoseItsSlotToASlowPoll() {
         Instance instance = new Instance(0.1);
         pass(1, instance);
         pass(400);

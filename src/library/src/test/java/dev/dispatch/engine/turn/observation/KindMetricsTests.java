@@ -5,7 +5,7 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.metrics.Meters;
-import dev.dispatch.engine.model.value.RosterCount;
+import dev.dispatch.engine.model.value.ShardCount;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.turn.observation.KindMetrics.SharedScan;
 import java.util.ArrayList;
@@ -38,14 +38,14 @@ class KindMetricsTests {
         TurnResult result = mock();
         when(result.outcome()).thenReturn(outcome);
 
-        new KindMetrics(meters, "sites", false, true, () -> RosterCount.NONE).countAttempt(result, isMessage, 0, 0);
+        new KindMetrics(meters, "sites", false, true, () -> ShardCount.NONE).countAttempt(result, isMessage, 0, 0);
 
         assertThat(String.join(", ", recorded)).isEqualTo(timer);
     }
 
     @Test
     void pauseOfATestMakesNoTurnLate() {
-        KindMetrics metrics = new KindMetrics(Meters.NONE, "sites", false, false, () -> RosterCount.NONE);
+        KindMetrics metrics = new KindMetrics(Meters.NONE, "sites", false, false, () -> ShardCount.NONE);
         metrics.report(0, 60_000, null, 100_000);
 
         metrics.resume(100_000);

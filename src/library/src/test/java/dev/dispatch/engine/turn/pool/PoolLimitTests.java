@@ -378,7 +378,7 @@ class PoolLimitTests {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void slowExchangesRaiseTheLimitOnlyAfterALightTurn(boolean isLight) {
+    void slowPollsRaiseTheLimitOnlyAfterALightTurn(boolean isLight) {
         PoolLimit kind = kind();
         kind.adjust(8, now.addAndGet(20));
         assertThat(kind.limit()).isEqualTo(8);

@@ -26,7 +26,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * Only the save loop calls this class.
  *
  * <p>The relay cannot simply continue after the last id that it has read, because rows do not commit in the order of
- * their ids. The other thread cannot read the rows for the relay either, because a roster refuses rows that were read
+ * their ids. The other thread cannot read the rows for the relay either, because a shard refuses rows that were read
  * before its last save.
  */
 public final class DeadRowScanner {
@@ -50,7 +50,7 @@ public final class DeadRowScanner {
             WHERE format('%I.%I', schemaname, sequencename) = pg_get_serial_sequence(?, 'id')""";
 
     /**
-     * Uses the index of a pass. So the scan visits the same dead rows, and marks those that no transaction needs any
+     * Uses the index of a pass. So the scan visits the same dead rows, and versions those that no transaction needs any
      * more.
      */
     private static final String SELECT_WORKERS = """

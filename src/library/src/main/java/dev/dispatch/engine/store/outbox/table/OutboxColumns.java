@@ -2,7 +2,7 @@ package dev.dispatch.engine.store.outbox.table;
 
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
@@ -48,8 +48,8 @@ public final class OutboxColumns {
                 ? null
                 : new String(worker.state(), StandardCharsets.UTF_8);
         return new @Nullable Object[] {
-            row.roster().kind(),
-            row.roster().key(),
+            row.shard().kind(),
+            row.shard().key(),
             row.name(),
             row.operation().name(),
             row.createdAt(),
@@ -96,7 +96,7 @@ public final class OutboxColumns {
                 row.getString("trace"));
         long enlistAt = Math.max(receipt.createdAt(), row.getLong("last_gone") + 1);
         return new PendingRow(
-                new RosterId(row.getString("kind"), row.getInt("roster")),
+                new ShardId(row.getString("kind"), row.getInt("roster")),
                 receipt,
                 operation,
                 worker,

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.outbox.table;
 
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.sql.Dialect;
@@ -56,11 +56,11 @@ sealed class OutboxIndex permits BoundedIndex {
         static final Position START = new Position(NEXT, NEXT);
 
         static Position before(WorkerId worker) {
-            return new Position(worker.name(), worker.roster().kind());
+            return new Position(worker.name(), worker.shard().kind());
         }
 
         static Position after(WorkerId worker) {
-            return new Position(worker.name(), worker.roster().kind() + NEXT);
+            return new Position(worker.name(), worker.shard().kind() + NEXT);
         }
 
         /** The place before the worker of a row. */
@@ -158,7 +158,7 @@ sealed class OutboxIndex permits BoundedIndex {
      */
     List<Entry> entries(Set<WorkerId> workers, int limit) {
         Set<String> kinds =
-                workers.stream().map(worker -> worker.roster().kind()).collect(Collectors.toSet());
+                workers.stream().map(worker -> worker.shard().kind()).collect(Collectors.toSet());
         return jdbc.sql(SELECT_NAMED + dialect.limit(limit))
                 .param("names", workers.stream().map(WorkerId::name).toList())
                 .param("kinds", kinds)
@@ -183,7 +183,7 @@ sealed class OutboxIndex permits BoundedIndex {
     }
 
     static Entry entry(ResultSet row, long bytes, @Nullable PendingRow whole) throws SQLException {
-        WorkerId worker = new WorkerId(new RosterId(row.getString(2), row.getInt(3)), row.getString(4));
+        WorkerId worker = new WorkerId(new ShardId(row.getString(2), row.getInt(3)), row.getString(4));
         return new Entry(row.getLong(1), worker, row.getString(5), bytes, whole);
     }
 
@@ -200,7 +200,7 @@ sealed class OutboxIndex permits BoundedIndex {
     /** Scans all rows of a worker after an id. */
     Summary summarize(WorkerId worker, long after) {
         return jdbc.sql(SELECT_SUMMARY + " FROM dispatch_outbox WHERE name = ? AND kind = ? AND id > ?")
-                .params(worker.name(), worker.roster().kind(), after)
+                .params(worker.name(), worker.shard().kind(), after)
                 .query((row, index) -> Summary.of(row))
                 .single();
     }

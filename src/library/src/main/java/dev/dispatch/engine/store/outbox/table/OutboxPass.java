@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.outbox.table;
 
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.OutboxPage.Rest;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
@@ -41,10 +41,10 @@ final class OutboxPass {
         this.backoff = backoff;
     }
 
-    /** Adds the rows of the next workers of these rosters to a page. */
-    Rest fill(PageBuilder page, Set<RosterId> rosters, long now) {
+    /** Adds the rows of the next workers of these shards to a page. */
+    Rest fill(PageBuilder page, Set<ShardId> shards, long now) {
         for (int window = 0; window < MAX_QUERIES && !page.isFull(); window++) {
-            boolean hasMore = readWindow(page, rosters, now);
+            boolean hasMore = readWindow(page, shards, now);
             hadFullPage |= page.isFull();
             if (!hasMore) {
                 return hadFullPage ? Rest.NEXT_PASS : Rest.NONE;
@@ -57,15 +57,14 @@ final class OutboxPass {
     }
 
     /** Chooses among the next entries of the index. Returns false at its end. */
-    private boolean readWindow(PageBuilder page, Set<RosterId> rosters, long now) {
+    private boolean readWindow(PageBuilder page, Set<ShardId> shards, long now) {
         int size = windowSize;
-        Set<String> kinds = rosters.stream().map(RosterId::kind).collect(Collectors.toSet());
+        Set<String> kinds = shards.stream().map(ShardId::kind).collect(Collectors.toSet());
         List<Entry> window = page.index.entries(position, kinds, size);
         for (List<Entry> entries : Entry.byWorker(window).values()) {
             WorkerId worker = entries.get(0).worker();
             long firstId = entries.get(0).id();
-            int quota =
-                    rosters.contains(worker.roster()) && firstId <= lastId ? backoff.quota(worker, firstId, now) : 0;
+            int quota = shards.contains(worker.shard()) && firstId <= lastId ? backoff.quota(worker, firstId, now) : 0;
             boolean isCutOff =
                     window.size() == size && worker.equals(window.get(size - 1).worker());
             if (isCutOff && quota > 0) {

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.outbox.table;
 
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.OutboxPage;
 import dev.dispatch.engine.store.outbox.OutboxPage.Rest;
@@ -46,13 +46,13 @@ public final class OutboxReader implements OutboxRelay.PageReader {
     }
 
     @Override
-    public OutboxPage readPass(Set<RosterId> rosters, WorkerBackoff backoff) {
+    public OutboxPage readPass(Set<ShardId> shards, WorkerBackoff backoff) {
         OutboxPass present = pass != null ? pass : new OutboxPass(backoff);
         pass = null; // a failure ends the pass
-        if (rosters.isEmpty()) {
+        if (shards.isEmpty()) {
             return OutboxPage.of(List.of());
         }
-        OutboxPage page = read(next -> present.fill(next, rosters, clock.millis()));
+        OutboxPage page = read(next -> present.fill(next, shards, clock.millis()));
         pass = page.rest() == Rest.NEXT_PAGE ? present : null;
         return page;
     }

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store.outbox.table;
 
 import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.Dialect;
@@ -61,14 +61,14 @@ public final class OutboxTable {
                 queries.apply(live == null ? new OutboxIndex(database.dialect(), jdbc) : new BoundedIndex(jdbc, live)));
     }
 
-    /** The names in these rosters that have committed rows other than messages. */
-    public Map<RosterId, Set<String>> changedNames(Set<RosterId> rosters) {
+    /** The names in these shards that have committed rows other than messages. */
+    public Map<ShardId, Set<String>> changedNames(Set<ShardId> shards) {
         String select = SELECT_CHANGES + database.dialect().limit(NAMES_PER_QUERY);
-        Map<RosterId, Set<String>> names = new HashMap<>();
+        Map<ShardId, Set<String>> names = new HashMap<>();
         RowMapper<Long> collector = (row, index) -> {
-            RosterId roster = new RosterId(row.getString("kind"), row.getInt("roster"));
-            if (rosters.contains(roster) && !row.getString("operation").equals(OutboxRow.Operation.SEND.name())) {
-                names.computeIfAbsent(roster, id -> new HashSet<>()).add(row.getString("name"));
+            ShardId shard = new ShardId(row.getString("kind"), row.getInt("roster"));
+            if (shards.contains(shard) && !row.getString("operation").equals(OutboxRow.Operation.SEND.name())) {
+                names.computeIfAbsent(shard, id -> new HashSet<>()).add(row.getString("name"));
             }
             return row.getLong("id");
         };

@@ -201,8 +201,8 @@ public final class OutboxInserter {
                 + inStore(store::dialect).orderByIndexDescending("name", "kind DESC, id DESC")
                 + store.dialect().limit(1);
         return primary.queryForList(
-                        select, String.class, row.name(), row.roster().kind())
-                .contains(row.roster().kind());
+                        select, String.class, row.name(), row.shard().kind())
+                .contains(row.shard().kind());
     }
 
     private String qualify(String sql) {

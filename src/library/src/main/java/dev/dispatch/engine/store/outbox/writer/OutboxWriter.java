@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.outbox.writer;
 
-import dev.dispatch.engine.cluster.Rosters;
+import dev.dispatch.engine.cluster.Shards;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.RelayNotifier;
@@ -18,11 +18,11 @@ public final class OutboxWriter {
 
     /** {@code canSpareConnection} says whether the pool can do without the connection of the calling thread. */
     public OutboxWriter(
-            OutboxInserter outbox, Rosters rosters, BooleanSupplier canSpareConnection, LongSupplier nanoTime) {
+            OutboxInserter outbox, Shards shards, BooleanSupplier canSpareConnection, LongSupplier nanoTime) {
         this.outbox = outbox;
-        this.owners = new WakeUpBatcher(new RelayNotifier(rosters)::wake, rosters::lagNanos, nanoTime);
+        this.owners = new WakeUpBatcher(new RelayNotifier(shards)::wake, shards::lagNanos, nanoTime);
         this.backpressure = new Backpressure(
-                rosters::starvationNanos,
+                shards::starvationNanos,
                 () -> !outbox.hasSingleWriter() && canSpareConnection.getAsBoolean(),
                 nanoTime);
     }

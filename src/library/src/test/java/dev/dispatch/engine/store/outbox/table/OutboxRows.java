@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.outbox.table;
 
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.store.outbox.PendingRow;
 import dev.dispatch.engine.store.outbox.WorkerBackoff;
@@ -13,13 +13,13 @@ public final class OutboxRows {
 
     private OutboxRows() {}
 
-    /** The first page of a pass over one roster. */
-    public static List<PendingRow> of(Database database, RosterId roster) {
+    /** The first page of a pass over one shard. */
+    public static List<PendingRow> of(Database database, ShardId shard) {
         return new OutboxReader(
                         new OutboxTable(database),
                         new DeadRowScanner(database, Runnable::run, () -> 0),
                         InstantSource.system())
-                .readPass(Set.of(roster), new WorkerBackoff())
+                .readPass(Set.of(shard), new WorkerBackoff())
                 .rows();
     }
 }

@@ -6,7 +6,7 @@ import static org.mockito.Mockito.inOrder;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verifyNoInteractions;
 
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.Deadline;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
@@ -47,7 +47,7 @@ class AfterCommitActionsTests {
 
     private void write(String name) {
         NewWorker worker = new NewWorker(name, new byte[] {'1'}, Deadline.planned(0, 1));
-        OutboxRow row = new OutboxRow(1, new RosterId("jobs", 0), OutboxRow.Operation.ENLIST, 1, name, worker, null);
+        OutboxRow row = new OutboxRow(1, new ShardId("jobs", 0), OutboxRow.Operation.ENLIST, 1, name, worker, null);
         AfterCommitActions.of(CallerContext.WRITING).wake(writer, row);
     }
 }

@@ -5,7 +5,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.ShardId;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.RelayNotifier;
 import java.util.List;
@@ -111,7 +111,7 @@ class WakeUpBatcherTests {
 
     private static Set<WorkerId> workers(int from, int to) {
         return IntStream.range(from, to)
-                .mapToObj(number -> new WorkerId(new RosterId("orders", 0), "Order " + number))
+                .mapToObj(number -> new WorkerId(new ShardId("orders", 0), "Order " + number))
                 .collect(Collectors.toSet());
     }
 }

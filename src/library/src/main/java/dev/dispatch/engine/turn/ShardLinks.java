@@ -1,0 +1,242 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.cluster.Delay;
+import dev.dispatch.engine.cluster.Shards;
+import dev.dispatch.engine.cluster.protocol.ShardQuery.SweepReport;
+import dev.dispatch.engine.model.value.Deadline;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ErrorHandler;
+
+/**
+ * The {@link ShardLink}s of one kind: one for each shard that this instance owns, or to which it still owes a result.
+ * It follows the shards as they move.
+ *
+ * <p>A shard normally announces a new deadline to the turn loop. But after a load, move or merge, the shard does not
+ * know that loop. So this class also asks the shards of this instance, which is called a sweep. The sweeps back off
+ * while they find no such shard. They do not look for a missing shard, because its load is announced.
+ *
+ * <p>Only the thread of the {@link TurnLoop} calls this class, except for {@link #invalidate}.
+ */
+final class ShardLinks {
+    private static final long MIN_SWEEP_PAUSE_MILLIS = 100;
+    private static final long MAX_SWEEP_PAUSE_MILLIS = 10_000;
+
+    /**
+     * How long a sweep waits for the answer to the last one. Otherwise the sweeps of many kinds could pile up, and fill
+     * the heap.
+     */
+    private static final long SWEEP_TIMEOUT_MILLIS = 2_000;
+
+    private static final Comparator<ShardLink> BY_DEADLINE =
+            Comparator.comparingLong(link -> link.deadlines.oldestDeadline());
+
+    private final Map<Integer, ShardLink> byKey = new HashMap<>();
+    private final Shards shards;
+    private final Executor loop;
+    private final ErrorHandler failures;
+    private volatile boolean isOutdated = true;
+
+    /** Whether shards may have moved since the links last learned their owners. */
+    private volatile boolean areOwnersOutdated = true;
+
+    private Set<Integer> swept = Set.of();
+    private long sweptAt;
+    private long sweepPause = MIN_SWEEP_PAUSE_MILLIS;
+    private boolean awaitsSweep;
+
+    /** {@code loop} runs a task in the thread of the turn loop. */
+    ShardLinks(Shards shards, Executor loop, ErrorHandler failures) {
+        this.shards = shards;
+        this.loop = loop;
+        this.failures = failures;
+    }
+
+    /** Notes that shards may have moved, or were replaced. Any thread may call this method. */
+    void invalidate() {
+        areOwnersOutdated = true;
+        isOutdated = true;
+    }
+
+    /**
+     * Finds shards that have moved or were replaced, and drops the links that are no longer needed.
+     *
+     * @param nextToken the first token of the next poll, by which a link recognizes an outdated report
+     */
+    void refresh(long nextToken, long now) {
+        boolean wasOutdated = isOutdated;
+        if (wasOutdated) {
+            isOutdated = false;
+            sweepPause = MIN_SWEEP_PAUSE_MILLIS;
+        }
+        if (wasOutdated || millisUntilSweep(now) <= 0) {
+            Set<Integer> own = updateOwners();
+            if (!own.equals(swept) || millisUntilSweep(now) <= 0) {
+                sweep(own, nextToken, now);
+            }
+        }
+        byKey.values().removeIf(link -> !link.isOwn() && link.isIdle());
+    }
+
+    /** Finds shards that have moved, but sends nothing to them. */
+    void refreshLocally() {
+        if (areOwnersOutdated) {
+            updateOwners();
+        }
+    }
+
+    /** Returns the keys of the shards that this instance owns. */
+    private Set<Integer> updateOwners() {
+        areOwnersOutdated = false;
+        Set<Integer> own = shards.own();
+        own.forEach(key -> byKey.computeIfAbsent(key, ShardLink::new));
+        forEach(link -> link.setOwn(own.contains(link.key)));
+        return own;
+    }
+
+    long millisUntilSweep(long now) {
+        if (awaitsSweep && shards.isBacklogged()) {
+            return SWEEP_TIMEOUT_MILLIS;
+        }
+        return Math.max(sweepPause, awaitsSweep ? SWEEP_TIMEOUT_MILLIS : 0) - Math.abs(now - sweptAt);
+    }
+
+    private void sweep(Set<Integer> own, long nextToken, long now) {
+        swept = own;
+        sweptAt = now;
+        sweepPause = Math.min(MAX_SWEEP_PAUSE_MILLIS, 2 * sweepPause);
+        awaitsSweep = true;
+        shards.sweep(own)
+                .whenCompleteAsync(
+                        (reports, failure) -> loop.execute(() -> onSweep(nextToken, reports, failure)), Runnable::run);
+    }
+
+    /** A shard that is not loaded has no report. */
+    private void onSweep(long nextToken, Map<Integer, SweepReport> reports, @Nullable Throwable failure) {
+        if (failure != null) {
+            sweepPause = MIN_SWEEP_PAUSE_MILLIS;
+            failures.handleError(failure);
+            return;
+        }
+        awaitsSweep = false;
+        if (!reports.values().stream().allMatch(SweepReport::isAtRecordedOwner)) {
+            sweepPause = MIN_SWEEP_PAUSE_MILLIS;
+        }
+        forEach(link -> link.onSweep(reports.get(link.key), nextToken));
+    }
+
+    // Questions to all links
+
+    ShardLink of(RunningTurn<?> turn) {
+        return Objects.requireNonNull(byKey.get(turn.shardKey()));
+    }
+
+    void forEach(Consumer<ShardLink> action) {
+        byKey.values().forEach(action);
+    }
+
+    /** Returns the links with the earliest deadline first. */
+    List<ShardLink> byDeadline() {
+        List<ShardLink> ordered = new ArrayList<>(byKey.values());
+        ordered.sort(BY_DEADLINE);
+        return ordered;
+    }
+
+    /** Returns the links that {@linkplain ShardLink#canFetchCalled can fetch for a caller}, the longest wait first. */
+    List<ShardLink> called(long now) {
+        List<ShardLink> called = new ArrayList<>();
+        for (ShardLink link : byKey.values()) {
+            if (link.canFetchCalled(now)) {
+                called.add(link);
+            }
+        }
+        called.sort(Comparator.comparingLong(link -> link.deadlines.nextCallAt()));
+        return called;
+    }
+
+    boolean isEmpty() {
+        return byKey.isEmpty();
+    }
+
+    boolean areIdle() {
+        return byKey.values().stream().allMatch(ShardLink::isIdle);
+    }
+
+    boolean hasDueTurns(long time) {
+        return byKey.values().stream().anyMatch(link -> link.hasDueTurns(time));
+    }
+
+    int size() {
+        return byKey.size();
+    }
+
+    boolean runsSuspect() {
+        return byKey.values().stream().anyMatch(ShardLink::runsSuspect);
+    }
+
+    boolean servesCaller() {
+        return byKey.values().stream().anyMatch(ShardLink::servesCaller);
+    }
+
+    boolean hasSkippedBacklog() {
+        return byKey.values().stream().anyMatch(link -> link.attempts.hasSkippedBacklog());
+    }
+
+    int requestedTurns() {
+        return byKey.values().stream().mapToInt(ShardLink::requestedTurns).sum();
+    }
+
+    int usedCapacity(int share) {
+        int used = 0;
+        for (ShardLink link : byKey.values()) {
+            used += link.usedCapacity(share);
+        }
+        return used;
+    }
+
+    int turnCount() {
+        int count = 0;
+        for (ShardLink link : byKey.values()) {
+            count += link.turnCount();
+        }
+        return count;
+    }
+
+    /** Begins the extra rounds that are due. Returns the time of the next one. */
+    long advanceExtraRounds(long now) {
+        long next = Deadline.NEVER;
+        for (ShardLink link : byKey.values()) {
+            next = Math.min(next, link.deadlines.advanceExtraRound(now));
+        }
+        return next;
+    }
+
+    long nextPollAfter(long time) {
+        long next = Deadline.NEVER;
+        for (ShardLink link : byKey.values()) {
+            next = Math.min(next, link.nextPollAfter(time));
+        }
+        return next;
+    }
+
+    List<Delay.ConnectionWait> connectionWaits() {
+        return byKey.values().stream()
+                .flatMap(link -> link.attempts.connectionWaits())
+                .toList();
+    }
+
+    long sampleLongestWait(long now) {
+        return byKey.values().stream()
+                .mapToLong(link -> link.sampleLongestWait(now))
+                .max()
+                .orElse(0);
+    }
+}

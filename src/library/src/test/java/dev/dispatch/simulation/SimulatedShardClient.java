@@ -1,0 +1,159 @@
+package dev.dispatch.simulation;
+
+import dev.dispatch.engine.call.FollowUpDelivery;
+import dev.dispatch.engine.call.KindConnection;
+import dev.dispatch.engine.call.ReplyWaiter;
+import dev.dispatch.engine.cluster.QueryGate;
+import dev.dispatch.engine.cluster.WorkerFinder;
+import dev.dispatch.engine.cluster.protocol.ShardCommand;
+import dev.dispatch.engine.cluster.protocol.ShardQuery;
+import dev.dispatch.engine.model.mailbox.KeyCheck;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.model.query.NameFilter;
+import dev.dispatch.engine.model.query.Selection;
+import dev.dispatch.engine.model.roster.CallTimes;
+import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.engine.turn.pool.CallerLimit;
+import dev.dispatch.simulation.SimulatedWorkers.State;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The shards as one thread of an instance sees them. Does what {@code KindClient} does, without its lock. */
+final class SimulatedShardClient implements KindConnection<State> {
+
+    private final WorkerSimulation world;
+    private final SimulatedInstance instance;
+    private int commands;
+
+    SimulatedShardClient(WorkerSimulation world, SimulatedInstance instance) {
+        this.world = world;
+        this.instance = instance;
+    }
+
+    @Override
+    public <A> List<A> execute(Map<Integer, ? extends ShardCommand<A>> sent) {
+        commands++;
+        return use(() -> instance.client.execute(sent));
+    }
+
+    @Override
+    public <R> Map<Integer, R> query(Set<Integer> keys, ShardQuery<R> query) {
+        if (commands > 0) {
+            instance.sleep(Math.min(200, 4 << Math.min(8, commands)));
+        }
+        return use(() -> instance.client.query(keys, query));
+    }
+
+    private <T> T use(Supplier<T> request) {
+        if (instance.refusesCalls || instance.isSuspended()) {
+            throw new WorkersUnavailableException("This instance stops, or was frozen", null);
+        }
+        instance.runningCalls++;
+        try {
+            return request.get();
+        } finally {
+            instance.runningCalls--;
+            LockSupport.unpark(
+                    Thread.currentThread()); // an update pauses in virtual time instead, before its next query
+        }
+    }
+
+    @Override
+    public Set<Integer> keys() {
+        return world.keys;
+    }
+
+    @Override
+    public int key(String name) {
+        return world.key(name);
+    }
+
+    @Override
+    public WorkerFinder finder() {
+        return new WorkerFinder(kind().name(), this, new QueryGate(), CallTimes.TIMEOUT);
+    }
+
+    @Override
+    public String ownerName(int key) {
+        return "";
+    }
+
+    @Override
+    public WorkerKind<State> kind() {
+        return instance.kind;
+    }
+
+    @Override
+    public Reply awaitReply(Function<Message.Caller, Message> send, Duration timeout, CallerLimit.Wait wait) {
+        return new ReplyWaiter(
+                        this,
+                        instance.client,
+                        instance.acknowledgments,
+                        instance.clock,
+                        () -> new SimulatedAnswer<>(instance))
+                .await(send, timeout, wait);
+    }
+
+    /** The shards of a simulation keep their ended workers, so the store need not tell the last state. */
+    @Override
+    public KeyCheck checkKey(Message message, long keptSince) {
+        try {
+            boolean isStored = world.scenario.hasStore()
+                    && instance.store()
+                            .find(
+                                    kind().name(),
+                                    message.name(),
+                                    Objects.requireNonNull(message.key()),
+                                    instance.clock.millis())
+                            .filter(used -> used.isRepeatedBy(message))
+                            .isPresent();
+            return new KeyCheck(isStored ? KeyCheck.Result.STORED : KeyCheck.Result.NOT_FOUND, null, keptSince);
+        } catch (StoreException e) {
+            throw new WorkersUnavailableException(SimulatedSenders.UNCHECKED, e);
+        }
+    }
+
+    @Override
+    public Set<String> findStoredEnds(Selection selection) {
+        throw new UnsupportedOperationException("The simulation erases single names");
+    }
+
+    @Override
+    public Set<String> findWaitingChanges(NameFilter names) {
+        throw new UnsupportedOperationException("The simulation erases single names");
+    }
+
+    @Override
+    public Map<String, List<UUID>> dropWaitingChanges(List<String> names) {
+        return world.scenario.hasStore() ? Map.of() : FollowUpDelivery.withdraw(List.of(this), kind().name(), names);
+    }
+
+    @Override
+    public Set<String> dropLeftovers(NameFilter names, Set<String> spared) {
+        try {
+            if (world.scenario.hasStore()) {
+                names.list().forEach(instance.store()::deleteKeys);
+            }
+            return Set.of();
+        } catch (StoreException e) {
+            throw new WorkersUnavailableException("Cannot delete the keys", e);
+        }
+    }
+
+    @Override
+    public Optional<WorkerSnapshot> findStoredEnd(String name, long since) {
+        return Optional.empty();
+    }
+}
