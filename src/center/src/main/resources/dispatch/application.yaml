@@ -125,7 +125,7 @@ logging:
     root: warn
     dev.dispatch: info
     # Logs the messages of Hazelcast's TcpIpJoiner, so it gets the root level
-    dev.dispatch.engine.member.internals.ReachabilityJoiner: warn
+    dev.dispatch.engine.cluster.member.internals.ReachabilityJoiner: warn
     # These log what a center expects and handles, often with a stack trace. LOGGING_HIDDEN=warn shows it
     com.hazelcast: ${logging.hidden:off} # each connection and operation at a lost center; the library logs one line
     dev.dispatch.center.web.ProblemDetailsHandler: ${logging.hidden:error} # each client that ends or stalls while it sends JSON

@@ -19,6 +19,7 @@ import dev.dispatch.worker.TestWorkers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -36,60 +37,62 @@ class ArchitectureTest {
 
     /** Our packages from the bottom up; each may depend on those above its line, except as {@link #HIDDEN} says. */
     private static final List<String> BOTTOM_UP = List.of(
-            "engine.model.roster",
-            "engine.model.mailbox",
-            "engine.model.history",
-            "engine.model.value",
-            "engine.model.query",
-            "engine.model.memory",
-            "engine.model.storeless",
-            "engine.model",
-            "engine.model.schedule",
+            "engine.shard.common",
+            "engine.shard.mailbox",
+            "engine.shard.history",
+            "engine.shard.worker",
+            "engine.shard.poll",
+            "engine.shard.save",
+            "engine.shard.query",
+            "engine.shard.memory",
+            "engine.shard.storeless",
+            "engine.shard",
+            "engine.shard.schedule",
             "worker",
-            "engine.time",
             "settings",
-            "engine.metrics",
-            "engine.member.tls",
-            "engine.member.network",
-            "engine.member.internals",
-            "engine.member",
-            "engine.member.transport",
-            "engine.instances.checks",
-            "engine.instances",
-            "engine.sql.session",
-            "engine.sql",
-            "engine.sql.dialect",
-            "engine.sql.pool",
+            "engine.background",
+            "engine.cluster.member.tls",
+            "engine.cluster.member.network",
+            "engine.cluster.member.internals",
+            "engine.cluster.member",
+            "engine.cluster.member.transport",
+            "engine.cluster.checks",
+            "engine.cluster",
+            "engine.cluster.protocol",
+            "engine.cluster.shards",
+            "engine.cluster.heap",
             "hook",
-            "engine.settings",
             "engine.state.exact",
             "engine.state.check",
             "engine.state.unknown",
             "engine.state",
-            "engine.cluster.protocol",
-            "engine.cluster",
-            "engine.cluster.heap",
+            "engine.store.sql.session",
+            "engine.store.sql",
+            "engine.store.sql.dialect",
+            "engine.store.sql.pool",
             "engine.store.outbox",
             "engine.store.outbox.table",
             "engine.store.outbox.writer",
             "engine.store.tables",
             "engine.store",
             "engine.store.membership",
-            "engine.overview",
+            "engine.turn.settings",
             "engine.turn.pool",
             "engine.turn.limits",
             "engine.turn.observation",
             "engine.turn",
             "engine.turn.deploy",
             "engine.turn.recurring",
-            "engine.call.watch",
-            "engine.call",
-            "engine.beans",
+            "engine.client.watch",
+            "engine.client",
+            "engine.client.beans",
             "engine.testkit",
+            "engine.console.overview",
             "engine.console",
-            "engine.lifecycle",
-            "engine",
-            "engine.boot");
+            "engine.spring.settings",
+            "engine.spring.lifecycle",
+            "engine.spring",
+            "engine");
 
     /** What packages further up may not depend on, with the only packages that may. */
     private static final Map<String, Set<String>> HIDDEN = Map.of(
@@ -98,29 +101,27 @@ class ArchitectureTest {
                             "engine.turn",
                             "engine.turn.deploy",
                             "engine.turn.recurring",
-                            "engine.call.watch",
-                            "engine.call",
-                            "engine.beans",
+                            "engine.client.watch",
+                            "engine.client",
+                            "engine.client.beans",
                             "engine.testkit",
-                            "engine.lifecycle",
-                            "engine"),
+                            "engine.spring.lifecycle"),
             "engine.turn",
                     Set.of(
                             "engine.turn.deploy",
                             "engine.turn.recurring",
-                            "engine.call.watch",
-                            "engine.call",
-                            "engine.beans",
+                            "engine.client.watch",
+                            "engine.client",
+                            "engine.client.beans",
                             "engine.testkit",
                             "engine.console",
-                            "engine.lifecycle",
-                            "engine",
-                            "engine.boot"),
-            "engine.console", Set.of("engine", "engine.boot"),
+                            "engine.spring.lifecycle",
+                            "engine.spring"),
+            "engine.console", Set.of("engine.spring.lifecycle", "engine.spring"),
             "engine.state.exact", Set.of("engine.state.check", "engine.state.unknown", "engine.state"),
             "engine.state.check", Set.of("engine.state"),
             "engine.state.unknown", Set.of("engine.state"),
-            "engine.boot", Set.of());
+            "engine.spring", Set.of());
 
     @ArchTest
     static void gridAndLibraryKnowNoHero(JavaClasses unused) throws IOException {
@@ -153,14 +154,14 @@ class ArchitectureTest {
 
     /** A reader can then begin at the bottom. A nested class counts as part of its file. */
     @ArchTest
-    static void cyclesInTheModelAreSmall(JavaClasses classes) {
+    static void cyclesInAShardAreSmall(JavaClasses classes) {
         Map<Class<?>, Set<Class<?>>> reachable = new HashMap<>();
-        var isInModel = resideInAPackage("dev.dispatch.engine.model..");
-        for (JavaClass type : classes.that(isInModel)) {
+        var isInShard = resideInAPackage("dev.dispatch.engine.shard..");
+        for (JavaClass type : classes.that(isInShard)) {
             Set<Class<?>> targets = reachable.computeIfAbsent(type.reflect().getNestHost(), any -> new HashSet<>());
             type.getDirectDependenciesFromSelf().stream()
                     .map(dependency -> dependency.getTargetClass().getBaseComponentType())
-                    .filter(isInModel)
+                    .filter(isInShard)
                     .forEach(target -> targets.add(target.reflect().getNestHost()));
         }
         // Warshall's algorithm for the transitive closure
@@ -182,31 +183,49 @@ class ArchitectureTest {
         ArchitectureRules.checkOrder(classes, BOTTOM_UP, HIDDEN, TestWorkers.class, AutoConfigureTestWorkers.class);
     }
 
+    /** The packages of a layer stand together in the order, so the dependencies between layers point one way too. */
+    @ArchTest
+    static void engineHasTenLayers(JavaClasses unused) {
+        List<String> layers = new ArrayList<>();
+        BOTTOM_UP.stream()
+                .filter(name -> name.startsWith("engine."))
+                .map(name -> name.split("\\.", -1)[1])
+                .filter(layer -> layers.isEmpty() || !layers.getLast().equals(layer))
+                .forEachOrdered(layers::add);
+
+        assertThat(String.join(" ", layers))
+                .isEqualTo("shard background cluster state store turn client testkit console spring");
+    }
+
     @ArchTest
     static final ArchRule shardsArePlainJava = classes()
             .that()
             .resideInAnyPackage(
-                    "dev.dispatch.engine.model.roster",
-                    "dev.dispatch.engine.model.history",
-                    "dev.dispatch.engine.model.mailbox",
-                    "dev.dispatch.engine.model.value",
-                    "dev.dispatch.engine.model.query",
-                    "dev.dispatch.engine.model.memory",
-                    "dev.dispatch.engine.model.storeless",
-                    "dev.dispatch.engine.model")
+                    "dev.dispatch.engine.shard.common",
+                    "dev.dispatch.engine.shard.history",
+                    "dev.dispatch.engine.shard.mailbox",
+                    "dev.dispatch.engine.shard.worker",
+                    "dev.dispatch.engine.shard.poll",
+                    "dev.dispatch.engine.shard.save",
+                    "dev.dispatch.engine.shard.query",
+                    "dev.dispatch.engine.shard.memory",
+                    "dev.dispatch.engine.shard.storeless",
+                    "dev.dispatch.engine.shard")
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
                     "java..",
                     "org.jspecify..",
-                    "dev.dispatch.engine.model.roster",
-                    "dev.dispatch.engine.model.history",
-                    "dev.dispatch.engine.model.mailbox",
-                    "dev.dispatch.engine.model.value",
-                    "dev.dispatch.engine.model.query",
-                    "dev.dispatch.engine.model.memory",
-                    "dev.dispatch.engine.model.storeless",
-                    "dev.dispatch.engine.model");
+                    "dev.dispatch.engine.shard.common",
+                    "dev.dispatch.engine.shard.history",
+                    "dev.dispatch.engine.shard.mailbox",
+                    "dev.dispatch.engine.shard.worker",
+                    "dev.dispatch.engine.shard.poll",
+                    "dev.dispatch.engine.shard.save",
+                    "dev.dispatch.engine.shard.query",
+                    "dev.dispatch.engine.shard.memory",
+                    "dev.dispatch.engine.shard.storeless",
+                    "dev.dispatch.engine.shard");
 
     @ArchTest
     static final ArchTests shared = ArchTests.in(ArchitectureRules.class);

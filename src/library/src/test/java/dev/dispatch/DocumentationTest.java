@@ -5,8 +5,8 @@ import static dev.dispatch.testing.SettingTables.settings;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.settings.LibrarySetting;
-import dev.dispatch.engine.settings.WorkerSettings;
+import dev.dispatch.engine.turn.settings.LibrarySetting;
+import dev.dispatch.engine.turn.settings.WorkerSettings;
 import dev.dispatch.settings.DispatchProperties;
 import java.io.File;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package dev.dispatch.hook;
 
 import com.hazelcast.config.Config;
-import dev.dispatch.engine.member.CompactType;
-import dev.dispatch.engine.member.RecordCodec;
+import dev.dispatch.engine.cluster.member.CompactType;
+import dev.dispatch.engine.cluster.member.RecordCodec;
 import dev.dispatch.settings.DispatchProperties;
 import java.util.List;
 

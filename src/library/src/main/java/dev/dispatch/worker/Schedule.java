@@ -1,11 +1,11 @@
 package dev.dispatch.worker;
 
-import dev.dispatch.engine.model.schedule.At;
-import dev.dispatch.engine.model.schedule.Cron;
-import dev.dispatch.engine.model.schedule.Every;
-import dev.dispatch.engine.model.schedule.Never;
-import dev.dispatch.engine.model.schedule.Once;
-import dev.dispatch.engine.model.schedule.Timing;
+import dev.dispatch.engine.shard.schedule.At;
+import dev.dispatch.engine.shard.schedule.Cron;
+import dev.dispatch.engine.shard.schedule.Every;
+import dev.dispatch.engine.shard.schedule.Never;
+import dev.dispatch.engine.shard.schedule.Once;
+import dev.dispatch.engine.shard.schedule.Timing;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;

@@ -1,6 +1,6 @@
 package dev.dispatch.worker;
 
-import dev.dispatch.engine.model.value.WorkerEntry.Failure;
+import dev.dispatch.engine.shard.worker.WorkerEntry.Failure;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package dev.dispatch.worker;
 
-import dev.dispatch.engine.call.KindWorkers;
+import dev.dispatch.engine.client.KindWorkers;
 import dev.dispatch.engine.testkit.ManualClock;
 import dev.dispatch.engine.testkit.ManualShard;
 import java.time.Clock;

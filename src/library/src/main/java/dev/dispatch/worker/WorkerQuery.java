@@ -1,11 +1,11 @@
 package dev.dispatch.worker;
 
-import dev.dispatch.engine.model.query.NameFilter;
-import dev.dispatch.engine.model.query.Order;
-import dev.dispatch.engine.model.query.Query;
-import dev.dispatch.engine.model.query.SearchText;
-import dev.dispatch.engine.model.query.Selection;
-import dev.dispatch.engine.model.roster.WorkerName;
+import dev.dispatch.engine.shard.common.WorkerName;
+import dev.dispatch.engine.shard.query.NameFilter;
+import dev.dispatch.engine.shard.query.Order;
+import dev.dispatch.engine.shard.query.Query;
+import dev.dispatch.engine.shard.query.SearchText;
+import dev.dispatch.engine.shard.query.Selection;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.dispatch.worker;
 
-import dev.dispatch.engine.model.roster.WorkerName;
+import dev.dispatch.engine.shard.common.WorkerName;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;

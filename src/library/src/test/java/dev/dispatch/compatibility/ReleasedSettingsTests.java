@@ -2,9 +2,9 @@ package dev.dispatch.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.boot.EngineInternals;
-import dev.dispatch.engine.boot.UnstartedApplication;
 import dev.dispatch.engine.console.Authorities;
+import dev.dispatch.engine.spring.EngineInternals;
+import dev.dispatch.engine.spring.UnstartedApplication;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Recurring;

@@ -2,7 +2,7 @@ package dev.dispatch.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.WireFormat;
+import dev.dispatch.engine.spring.lifecycle.WireFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

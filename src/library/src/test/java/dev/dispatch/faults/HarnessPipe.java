@@ -5,8 +5,8 @@ import static java.util.stream.Collectors.joining;
 
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
-import dev.dispatch.engine.boot.EngineInternals;
-import dev.dispatch.engine.instances.Instances;
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.spring.EngineInternals;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

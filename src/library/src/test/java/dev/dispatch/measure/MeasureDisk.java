@@ -3,7 +3,7 @@ package dev.dispatch.measure;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.boot.EngineInternals;
+import dev.dispatch.engine.spring.EngineInternals;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.PostgresqlServer;

@@ -1,8 +1,8 @@
 package dev.dispatch.measure;
 
-import dev.dispatch.engine.boot.EngineInternals;
-import dev.dispatch.engine.cluster.ShardClient;
-import dev.dispatch.engine.model.query.Selection;
+import dev.dispatch.engine.cluster.shards.ShardClient;
+import dev.dispatch.engine.shard.query.Selection;
+import dev.dispatch.engine.spring.EngineInternals;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.worker.Schedule;

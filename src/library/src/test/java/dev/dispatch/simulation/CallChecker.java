@@ -1,6 +1,6 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import dev.dispatch.simulation.SimulatedClient.Method;
 import dev.dispatch.simulation.SimulatedWorkers.Origin;
 import dev.dispatch.simulation.SimulatedWorkers.Role;

@@ -1,6 +1,6 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.model.value.ShardCheckpoint;
+import dev.dispatch.engine.shard.save.ShardCheckpoint;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;

@@ -1,7 +1,7 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.model.value.ShardCheckpoint;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.shard.save.ShardCheckpoint;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import dev.dispatch.simulation.SimulatedMessage.Behavior;
 import dev.dispatch.simulation.SimulatedMessage.Way;
 import dev.dispatch.simulation.SimulatedReceivers.Target;

@@ -1,10 +1,10 @@
 package dev.dispatch.simulation;
 
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.value.ShardCheckpoint;
-import dev.dispatch.engine.model.value.ShardVersion;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.common.ShardVersion;
+import dev.dispatch.engine.shard.save.ShardCheckpoint;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import dev.dispatch.simulation.SimulatedWorkers.Origin;
 import java.util.ArrayList;
 import java.util.HashMap;

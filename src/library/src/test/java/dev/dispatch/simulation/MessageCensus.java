@@ -1,9 +1,9 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.mailbox.Envelope;
-import dev.dispatch.engine.model.value.MailSnapshot;
-import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.mailbox.Envelope;
+import dev.dispatch.engine.shard.storeless.MailSnapshot;
+import dev.dispatch.engine.shard.worker.OutboxRow;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

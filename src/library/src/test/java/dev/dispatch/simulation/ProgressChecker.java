@@ -1,9 +1,9 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.worker.Deadline;
+import dev.dispatch.engine.shard.worker.WorkerEntry;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import dev.dispatch.engine.store.tables.MemberList;
 import dev.dispatch.simulation.SimulatedReceivers.Target;
 import java.util.List;

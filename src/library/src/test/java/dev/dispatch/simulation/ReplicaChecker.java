@@ -2,11 +2,11 @@ package dev.dispatch.simulation;
 
 import static dev.dispatch.simulation.SimulatedWorkers.describe;
 
-import dev.dispatch.engine.model.SaveLog;
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.value.Poll;
-import dev.dispatch.engine.model.value.WorkerLookupResult;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.shard.SaveLog;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.poll.Poll;
+import dev.dispatch.engine.shard.worker.WorkerLookupResult;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

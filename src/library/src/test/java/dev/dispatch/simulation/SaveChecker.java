@@ -2,10 +2,10 @@ package dev.dispatch.simulation;
 
 import static dev.dispatch.simulation.SimulatedWorkers.describe;
 
-import dev.dispatch.engine.model.SaveLog;
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.value.ShardVersion;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.shard.SaveLog;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.common.ShardVersion;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import dev.dispatch.engine.store.tables.FencedTable;
 import dev.dispatch.engine.store.tables.SimulatedRows;
 import dev.dispatch.simulation.SimulatedWorkers.Origin;

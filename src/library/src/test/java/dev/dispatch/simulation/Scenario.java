@@ -1,6 +1,6 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.settings.WorkerSettings;
+import dev.dispatch.engine.turn.settings.WorkerSettings;
 import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.simulation.SimulatedReceivers.Target;
 import dev.dispatch.simulation.SimulatedWorkers.Role;

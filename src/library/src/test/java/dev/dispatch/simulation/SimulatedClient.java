@@ -1,6 +1,6 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.call.KindWorkers;
+import dev.dispatch.engine.client.KindWorkers;
 import dev.dispatch.engine.turn.TurnInternals;
 import dev.dispatch.simulation.SimulatedWorkers.Origin;
 import dev.dispatch.simulation.SimulatedWorkers.Role;

@@ -1,11 +1,11 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.MailSnapshot;
-import dev.dispatch.engine.model.value.NewWorker;
-import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.storeless.MailSnapshot;
+import dev.dispatch.engine.shard.worker.NewWorker;
+import dev.dispatch.engine.shard.worker.OutboxRow;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import dev.dispatch.engine.store.tables.SimulatedRows;
 import dev.dispatch.simulation.SimulatedMessage.Behavior;
 import dev.dispatch.simulation.SimulatedMessage.Payload;

@@ -1,7 +1,7 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.sql.SimulatedStandby;
-import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.store.sql.SimulatedStandby;
+import dev.dispatch.engine.store.sql.StoreException;
 import dev.dispatch.engine.store.tables.SimulatedRows;
 import java.util.ArrayList;
 import java.util.List;

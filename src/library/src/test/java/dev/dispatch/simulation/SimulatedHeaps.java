@@ -2,9 +2,9 @@ package dev.dispatch.simulation;
 
 import dev.dispatch.engine.cluster.heap.HeapBudget;
 import dev.dispatch.engine.cluster.heap.HeapUsage;
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.ShardBytes;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.worker.ShardBytes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package dev.dispatch.simulation;
 
+import dev.dispatch.engine.cluster.Gate;
 import dev.dispatch.engine.cluster.protocol.ShardOperation;
-import dev.dispatch.engine.instances.Gate;
-import dev.dispatch.engine.model.Shard;
+import dev.dispatch.engine.shard.Shard;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import java.util.AbstractMap;
 import java.util.List;
 import java.util.Map;

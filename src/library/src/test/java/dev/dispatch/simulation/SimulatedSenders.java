@@ -1,9 +1,9 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.instances.Gate;
-import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.cluster.Gate;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.mailbox.Message;
+import dev.dispatch.engine.shard.worker.OutboxRow;
 import dev.dispatch.simulation.SimulatedMessage.Answer;
 import dev.dispatch.simulation.SimulatedMessage.Behavior;
 import dev.dispatch.simulation.SimulatedMessage.Way;

@@ -1,6 +1,6 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.model.value.Deadline;
+import dev.dispatch.engine.shard.worker.Deadline;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 

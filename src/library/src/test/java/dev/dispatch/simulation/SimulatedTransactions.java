@@ -2,14 +2,14 @@ package dev.dispatch.simulation;
 
 import static dev.dispatch.simulation.SimulatedWorkers.describe;
 
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.schedule.Once;
-import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.NewWorker;
-import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.OutboxRow.Operation;
-import dev.dispatch.engine.model.value.WorkerId;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.common.WorkerId;
+import dev.dispatch.engine.shard.schedule.Once;
+import dev.dispatch.engine.shard.worker.Deadline;
+import dev.dispatch.engine.shard.worker.NewWorker;
+import dev.dispatch.engine.shard.worker.OutboxRow;
+import dev.dispatch.engine.shard.worker.OutboxRow.Operation;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import dev.dispatch.simulation.SimulatedWorkers.Role;
 import dev.dispatch.simulation.SimulatedWorkers.State;
 import dev.dispatch.worker.Turn;

@@ -2,8 +2,8 @@ package dev.dispatch.simulation;
 
 import static dev.dispatch.simulation.SimulatedWorkers.describe;
 
-import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.shard.worker.WorkerEntry;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import dev.dispatch.engine.turn.TurnInternals;
 import dev.dispatch.simulation.SimulatedWorkers.Origin;
 import dev.dispatch.simulation.SimulatedWorkers.Role;

@@ -2,11 +2,11 @@ package dev.dispatch.simulation;
 
 import static dev.dispatch.simulation.SimulatedWorkers.describe;
 
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.mailbox.Envelope;
-import dev.dispatch.engine.model.value.ScheduleType;
-import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.mailbox.Envelope;
+import dev.dispatch.engine.shard.worker.ScheduleType;
+import dev.dispatch.engine.shard.worker.WorkerEntry;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import dev.dispatch.simulation.SimulatedWorkers.Origin;
 import java.util.Collection;
 import java.util.List;

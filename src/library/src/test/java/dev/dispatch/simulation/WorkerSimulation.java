@@ -6,7 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import com.hazelcast.core.HazelcastException;
 import com.hazelcast.core.LocalMemberResetException;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import dev.dispatch.simulation.SimulatedClient.Method;
 import dev.dispatch.simulation.SimulatedMessage.Behavior;
 import dev.dispatch.simulation.SimulatedMessage.Way;

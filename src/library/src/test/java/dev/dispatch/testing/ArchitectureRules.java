@@ -35,7 +35,7 @@ public final class ArchitectureRules {
             .that()
             .resideOutsideOfPackages(
                     "dev.dispatch.*.store",
-                    "dev.dispatch.engine.sql..",
+                    "dev.dispatch.engine.store.sql..",
                     "dev.dispatch.hook",
                     "dev.dispatch.engine.store.tables",
                     "dev.dispatch.engine.store.outbox..",
@@ -56,19 +56,16 @@ public final class ArchitectureRules {
             .that()
             .resideOutsideOfPackages(
                     "dev.dispatch.*.cluster..",
-                    "dev.dispatch.engine.member..",
-                    "dev.dispatch.engine.metrics",
-                    "dev.dispatch.engine.instances..",
+                    "dev.dispatch.engine.background",
                     "dev.dispatch.hook",
                     "dev.dispatch.*.store",
                     "dev.dispatch.engine.store.outbox..",
                     "dev.dispatch.engine.store.membership",
-                    "dev.dispatch.engine.overview",
+                    "dev.dispatch.engine.console.overview",
                     "dev.dispatch.engine.turn",
                     "dev.dispatch.engine.turn.limits",
                     "dev.dispatch.engine.turn.observation",
-                    "dev.dispatch.engine.lifecycle",
-                    "dev.dispatch.engine",
+                    "dev.dispatch.engine.spring.lifecycle",
                     "dev.dispatch.center.feed",
                     "dev.dispatch.center.superhero.page.history")
             .should()
@@ -78,7 +75,7 @@ public final class ArchitectureRules {
     @ArchTest
     static final ArchRule internalsOfHazelcastStayInTheMember = noClasses()
             .that()
-            .resideOutsideOfPackage("dev.dispatch.engine.member..")
+            .resideOutsideOfPackage("dev.dispatch.engine.cluster.member..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("com.hazelcast..internal..", "com.hazelcast..impl..");
@@ -88,7 +85,7 @@ public final class ArchitectureRules {
             .that()
             .resideOutsideOfPackages(
                     "dev.dispatch.engine.console",
-                    "dev.dispatch.engine.boot",
+                    "dev.dispatch.engine.spring",
                     "dev.dispatch.center.web..",
                     "dev.dispatch.center.superhero.page",
                     "dev.dispatch.center.superhero.page.live",

@@ -1,6 +1,6 @@
 package dev.dispatch.testing;
 
-import dev.dispatch.engine.member.network.InstanceDirectory;
+import dev.dispatch.engine.cluster.member.network.InstanceDirectory;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

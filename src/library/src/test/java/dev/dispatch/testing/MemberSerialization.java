@@ -6,7 +6,7 @@ import com.hazelcast.internal.serialization.impl.DefaultSerializationServiceBuil
 import com.hazelcast.internal.serialization.impl.compact.CompactTestUtil;
 import com.hazelcast.internal.serialization.impl.compact.Schema;
 import com.hazelcast.internal.serialization.impl.compact.SchemaWriter;
-import dev.dispatch.engine.member.CompactType;
+import dev.dispatch.engine.cluster.member.CompactType;
 import java.util.Map;
 import java.util.TreeMap;
 

@@ -7,7 +7,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.dispatch.engine.model.schedule.Cron;
+import dev.dispatch.engine.shard.schedule.Cron;
 import dev.dispatch.testing.LoggedWarnings;
 import java.time.Duration;
 import java.time.Instant;

@@ -3,8 +3,8 @@ package dev.dispatch.starter;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.settings.LibrarySetting;
-import dev.dispatch.engine.settings.WorkerSettings;
+import dev.dispatch.engine.turn.settings.LibrarySetting;
+import dev.dispatch.engine.turn.settings.WorkerSettings;
 import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.settings.SettingNames;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package dev.dispatch.center.store;
 
 import dev.dispatch.center.superhero.Superhero;
-import dev.dispatch.engine.metrics.Meters;
-import dev.dispatch.engine.metrics.TaskFailures;
+import dev.dispatch.engine.background.Meters;
+import dev.dispatch.engine.background.TaskFailures;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.tables.WorkerImport;
 import dev.dispatch.hook.StoreImport;

@@ -1,4 +1,9 @@
-/** Reaches the shards from any instance. Begin with {@link ReplicatingClient}. The commands are in {@code protocol}. */
+/**
+ * The instances of the cluster: their names and states, how they join, drain and leave, and the gate that decides
+ * whether this instance may act. Begin with {@link GridMember}.
+ *
+ * <p>The packages below configure Hazelcast ({@code member}), and reach the shards ({@code shards}, {@code protocol}).
+ */
 @NullMarked
 package dev.dispatch.engine.cluster;
 

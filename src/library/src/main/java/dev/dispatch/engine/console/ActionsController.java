@@ -1,15 +1,15 @@
 package dev.dispatch.engine.console;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import dev.dispatch.engine.call.KindClient;
-import dev.dispatch.engine.cluster.WorkerFinder;
+import dev.dispatch.engine.client.KindClient;
 import dev.dispatch.engine.cluster.protocol.ShardQuery.FindNames.Which;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.CommandHandler;
-import dev.dispatch.engine.model.query.Selection;
-import dev.dispatch.engine.model.query.Selection.Condition;
-import dev.dispatch.engine.model.roster.WorkerName;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.cluster.shards.WorkerFinder;
+import dev.dispatch.engine.shard.CommandHandler;
+import dev.dispatch.engine.shard.common.WorkerName;
+import dev.dispatch.engine.shard.query.Selection;
+import dev.dispatch.engine.shard.query.Selection.Condition;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package dev.dispatch.engine.console;
 
-import dev.dispatch.engine.model.query.NameFilter;
-import dev.dispatch.engine.model.query.SearchText;
-import dev.dispatch.engine.model.query.Selection;
-import dev.dispatch.engine.model.query.Selection.Condition;
+import dev.dispatch.engine.shard.query.NameFilter;
+import dev.dispatch.engine.shard.query.SearchText;
+import dev.dispatch.engine.shard.query.Selection;
+import dev.dispatch.engine.shard.query.Selection.Condition;
 import dev.dispatch.worker.Workers;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

@@ -8,11 +8,11 @@ import static org.springframework.web.servlet.function.RequestPredicates.GET;
 import static org.springframework.web.servlet.function.RequestPredicates.param;
 import static org.springframework.web.servlet.function.RequestPredicates.path;
 
-import dev.dispatch.engine.cluster.InstanceSurvey;
-import dev.dispatch.engine.cluster.KindPauses;
-import dev.dispatch.engine.instances.DrainRefusedException;
-import dev.dispatch.engine.instances.Instances;
-import dev.dispatch.engine.overview.Overview;
+import dev.dispatch.engine.cluster.DrainRefusedException;
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.cluster.shards.InstanceSurvey;
+import dev.dispatch.engine.cluster.shards.KindPauses;
+import dev.dispatch.engine.console.overview.Overview;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;

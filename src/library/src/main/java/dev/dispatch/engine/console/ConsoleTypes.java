@@ -1,10 +1,10 @@
 package dev.dispatch.engine.console;
 
-import static dev.dispatch.engine.member.RecordCodec.recordType;
+import static dev.dispatch.engine.cluster.member.RecordCodec.recordType;
 
+import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.cluster.protocol.MailCommand;
-import dev.dispatch.engine.member.CompactType;
-import dev.dispatch.engine.model.query.MessageSelection;
+import dev.dispatch.engine.shard.query.MessageSelection;
 import java.util.List;
 
 /** The Compact types of what only the console sends to shards, and of the answers. */

@@ -1,12 +1,12 @@
 package dev.dispatch.engine.console;
 
-import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.client.KindClient;
 import dev.dispatch.engine.cluster.protocol.ShardQuery;
-import dev.dispatch.engine.model.query.Paging;
-import dev.dispatch.engine.model.query.Paging.Page;
-import dev.dispatch.engine.model.query.Search.Result;
-import dev.dispatch.engine.model.query.Selection;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.shard.query.Paging;
+import dev.dispatch.engine.shard.query.Paging.Page;
+import dev.dispatch.engine.shard.query.Search.Result;
+import dev.dispatch.engine.shard.query.Selection;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;

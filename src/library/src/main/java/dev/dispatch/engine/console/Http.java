@@ -2,7 +2,7 @@ package dev.dispatch.engine.console;
 
 import static org.springframework.http.HttpStatus.NOT_FOUND;
 
-import dev.dispatch.engine.model.query.Paging;
+import dev.dispatch.engine.shard.query.Paging;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;

@@ -4,9 +4,9 @@ import static dev.dispatch.engine.console.Http.json;
 import static dev.dispatch.engine.console.Http.parameters;
 import static org.springframework.http.HttpStatus.NOT_FOUND;
 
-import dev.dispatch.engine.instances.Instance;
-import dev.dispatch.engine.instances.Instances;
-import dev.dispatch.engine.overview.Overview;
+import dev.dispatch.engine.cluster.Instance;
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.console.overview.Overview;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.springframework.web.server.ResponseStatusException;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.console;
 
-import dev.dispatch.engine.call.KindClient;
-import dev.dispatch.engine.model.history.FailureGroup;
+import dev.dispatch.engine.client.KindClient;
+import dev.dispatch.engine.shard.history.FailureGroup;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package dev.dispatch.engine.console;
 
-import dev.dispatch.engine.call.KindClient;
-import dev.dispatch.engine.cluster.ShardClient;
+import dev.dispatch.engine.client.KindClient;
 import dev.dispatch.engine.cluster.protocol.ShardQuery;
-import dev.dispatch.engine.model.history.Activity;
-import dev.dispatch.engine.model.history.FailureGroup;
-import dev.dispatch.engine.model.history.ShardOverview;
-import dev.dispatch.engine.model.mailbox.MailCount;
-import dev.dispatch.engine.settings.WorkerSettings;
+import dev.dispatch.engine.cluster.shards.ShardClient;
+import dev.dispatch.engine.shard.history.Activity;
+import dev.dispatch.engine.shard.history.FailureGroup;
+import dev.dispatch.engine.shard.history.ShardOverview;
+import dev.dispatch.engine.shard.mailbox.MailCount;
+import dev.dispatch.engine.turn.settings.WorkerSettings;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;

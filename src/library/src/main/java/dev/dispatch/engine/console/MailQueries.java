@@ -1,12 +1,12 @@
 package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.cluster.protocol.ShardQuery;
-import dev.dispatch.engine.model.MailOperations;
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.mailbox.Envelope;
-import dev.dispatch.engine.model.query.MessageSelection;
-import dev.dispatch.engine.model.query.SearchText;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.shard.MailOperations;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.mailbox.Envelope;
+import dev.dispatch.engine.shard.query.MessageSelection;
+import dev.dispatch.engine.shard.query.SearchText;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

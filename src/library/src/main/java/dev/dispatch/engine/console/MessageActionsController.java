@@ -1,10 +1,10 @@
 package dev.dispatch.engine.console;
 
-import dev.dispatch.engine.call.KindClient;
-import dev.dispatch.engine.model.query.MessageSelection;
-import dev.dispatch.engine.model.query.NameFilter;
-import dev.dispatch.engine.model.query.Selection;
-import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.client.KindClient;
+import dev.dispatch.engine.shard.query.MessageSelection;
+import dev.dispatch.engine.shard.query.NameFilter;
+import dev.dispatch.engine.shard.query.Selection;
+import dev.dispatch.engine.shard.worker.NewWorker;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;

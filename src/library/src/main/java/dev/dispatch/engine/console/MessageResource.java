@@ -1,9 +1,9 @@
 package dev.dispatch.engine.console;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import dev.dispatch.engine.model.mailbox.Envelope;
-import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.shard.mailbox.Envelope;
+import dev.dispatch.engine.shard.mailbox.Message;
+import dev.dispatch.engine.shard.worker.WorkerEntry;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.UUID;

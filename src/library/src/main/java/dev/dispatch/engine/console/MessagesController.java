@@ -1,12 +1,12 @@
 package dev.dispatch.engine.console;
 
-import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.client.KindClient;
 import dev.dispatch.engine.console.Http.PageMetadata;
 import dev.dispatch.engine.console.MessageResource.Status;
-import dev.dispatch.engine.model.mailbox.Envelope;
-import dev.dispatch.engine.model.query.MessageSelection;
-import dev.dispatch.engine.model.query.Paging;
-import dev.dispatch.engine.model.roster.WorkerName;
+import dev.dispatch.engine.shard.common.WorkerName;
+import dev.dispatch.engine.shard.mailbox.Envelope;
+import dev.dispatch.engine.shard.query.MessageSelection;
+import dev.dispatch.engine.shard.query.Paging;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

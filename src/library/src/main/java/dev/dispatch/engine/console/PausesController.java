@@ -1,7 +1,7 @@
 package dev.dispatch.engine.console;
 
-import dev.dispatch.engine.cluster.KindPause;
-import dev.dispatch.engine.cluster.KindPauses;
+import dev.dispatch.engine.cluster.shards.KindPause;
+import dev.dispatch.engine.cluster.shards.KindPauses;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.io.IOException;
 import java.security.Principal;

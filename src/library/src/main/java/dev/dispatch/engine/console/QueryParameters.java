@@ -1,12 +1,12 @@
 package dev.dispatch.engine.console;
 
-import dev.dispatch.engine.model.query.NameFilter;
-import dev.dispatch.engine.model.query.Order;
-import dev.dispatch.engine.model.query.Paging;
-import dev.dispatch.engine.model.query.SearchText;
-import dev.dispatch.engine.model.query.Selection;
-import dev.dispatch.engine.model.query.Selection.Condition;
-import dev.dispatch.engine.model.roster.WorkerName;
+import dev.dispatch.engine.shard.common.WorkerName;
+import dev.dispatch.engine.shard.query.NameFilter;
+import dev.dispatch.engine.shard.query.Order;
+import dev.dispatch.engine.shard.query.Paging;
+import dev.dispatch.engine.shard.query.SearchText;
+import dev.dispatch.engine.shard.query.Selection;
+import dev.dispatch.engine.shard.query.Selection.Condition;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.HexFormat;

@@ -1,13 +1,13 @@
 package dev.dispatch.engine.console;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import dev.dispatch.engine.call.KindClient;
-import dev.dispatch.engine.instances.Instances;
-import dev.dispatch.engine.model.history.History;
-import dev.dispatch.engine.model.schedule.Timing;
-import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.client.KindClient;
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.shard.history.History;
+import dev.dispatch.engine.shard.schedule.Timing;
+import dev.dispatch.engine.shard.worker.Deadline;
+import dev.dispatch.engine.shard.worker.WorkerEntry;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

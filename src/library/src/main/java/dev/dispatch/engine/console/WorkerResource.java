@@ -3,11 +3,11 @@ package dev.dispatch.engine.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonRawValue;
-import dev.dispatch.engine.model.PresentFailure;
-import dev.dispatch.engine.model.history.History;
-import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.shard.PresentFailure;
+import dev.dispatch.engine.shard.history.History;
+import dev.dispatch.engine.shard.worker.Deadline;
+import dev.dispatch.engine.shard.worker.WorkerEntry;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import dev.dispatch.engine.turn.WorkerKind;
 import java.time.Instant;
 import java.util.Objects;

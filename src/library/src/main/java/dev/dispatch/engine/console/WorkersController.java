@@ -1,14 +1,14 @@
 package dev.dispatch.engine.console;
 
-import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.client.KindClient;
+import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.console.Http.PageMetadata;
-import dev.dispatch.engine.instances.Instances;
-import dev.dispatch.engine.model.query.Paging;
-import dev.dispatch.engine.model.query.Paging.Page;
-import dev.dispatch.engine.model.query.Selection;
-import dev.dispatch.engine.model.query.Selection.Condition;
-import dev.dispatch.engine.model.roster.WorkerName;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.shard.common.WorkerName;
+import dev.dispatch.engine.shard.query.Paging;
+import dev.dispatch.engine.shard.query.Paging.Page;
+import dev.dispatch.engine.shard.query.Selection;
+import dev.dispatch.engine.shard.query.Selection.Condition;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

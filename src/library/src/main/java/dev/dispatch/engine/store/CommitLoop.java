@@ -1,18 +1,18 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.cluster.Shards;
+import dev.dispatch.engine.background.Loop;
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.cluster.heap.HeapBudget;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
-import dev.dispatch.engine.instances.Instances;
-import dev.dispatch.engine.instances.Permit;
-import dev.dispatch.engine.model.roster.CallTimes;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.WorkerId;
-import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.cluster.shards.Shards;
+import dev.dispatch.engine.shard.common.CallTimes;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.common.WorkerId;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
+import dev.dispatch.engine.store.sql.StoreException;
 import dev.dispatch.engine.store.tables.FencedTable;
-import dev.dispatch.engine.time.Loop;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;

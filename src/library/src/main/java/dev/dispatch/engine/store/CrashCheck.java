@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.model.value.LoadCause;
+import dev.dispatch.engine.shard.save.LoadCause;
 import java.util.function.BooleanSupplier;
 
 /** Tells how instances have ended, and so why shards must be loaded. */

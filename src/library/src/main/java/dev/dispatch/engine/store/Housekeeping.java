@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.store.sql.StoreException;
 import dev.dispatch.engine.store.tables.FencedTable;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

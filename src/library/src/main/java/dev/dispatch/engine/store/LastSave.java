@@ -1,11 +1,11 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.cluster.ShardRequests;
-import dev.dispatch.engine.cluster.ShardRequests.Answers;
+import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
-import dev.dispatch.engine.instances.Permit;
-import dev.dispatch.engine.model.SaveLog.Summary;
-import dev.dispatch.engine.model.roster.ShardId;
+import dev.dispatch.engine.cluster.shards.ShardRequests;
+import dev.dispatch.engine.cluster.shards.ShardRequests.Answers;
+import dev.dispatch.engine.shard.SaveLog.Summary;
+import dev.dispatch.engine.shard.common.ShardId;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

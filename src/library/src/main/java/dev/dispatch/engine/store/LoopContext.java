@@ -1,9 +1,9 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.cluster.ServedShards;
-import dev.dispatch.engine.cluster.ShardRequests;
-import dev.dispatch.engine.instances.Instances;
-import dev.dispatch.engine.instances.Permit;
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.cluster.Permit;
+import dev.dispatch.engine.cluster.shards.ServedShards;
+import dev.dispatch.engine.cluster.shards.ShardRequests;
 import dev.dispatch.engine.store.tables.FencedTable;
 import java.time.InstantSource;
 import java.util.function.LongSupplier;

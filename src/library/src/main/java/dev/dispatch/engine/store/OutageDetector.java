@@ -1,9 +1,9 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.model.roster.CallTimes;
-import dev.dispatch.engine.sql.session.WaitListener;
+import dev.dispatch.engine.background.Watchdog;
+import dev.dispatch.engine.shard.common.CallTimes;
+import dev.dispatch.engine.store.sql.session.WaitListener;
 import dev.dispatch.engine.store.tables.HeartbeatTimes;
-import dev.dispatch.engine.time.Watchdog;
 import dev.dispatch.settings.DispatchProperties.Acknowledge;
 import java.sql.Connection;
 import java.sql.SQLException;

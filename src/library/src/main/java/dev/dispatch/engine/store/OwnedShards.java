@@ -1,14 +1,14 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.cluster.ServedShards;
-import dev.dispatch.engine.cluster.ShardRequests;
-import dev.dispatch.engine.cluster.ShardRequests.Answers;
+import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.cluster.protocol.ShardQuery;
-import dev.dispatch.engine.instances.Permit;
-import dev.dispatch.engine.model.SaveLog.Summary;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.ShardVersion;
+import dev.dispatch.engine.cluster.shards.ServedShards;
+import dev.dispatch.engine.cluster.shards.ShardRequests;
+import dev.dispatch.engine.cluster.shards.ShardRequests.Answers;
+import dev.dispatch.engine.shard.SaveLog.Summary;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.common.ShardVersion;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

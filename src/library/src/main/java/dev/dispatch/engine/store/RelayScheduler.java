@@ -1,8 +1,8 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.instances.Permit;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.cluster.Permit;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.common.WorkerId;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import java.util.Collection;
 import java.util.HashSet;

@@ -1,12 +1,12 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.cluster.heap.HeapBudget;
 import dev.dispatch.engine.cluster.heap.HeapLimit;
 import dev.dispatch.engine.cluster.heap.HeapUsage;
 import dev.dispatch.engine.cluster.protocol.ShardOperation;
-import dev.dispatch.engine.instances.Permit;
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.roster.ShardId;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.common.ShardId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

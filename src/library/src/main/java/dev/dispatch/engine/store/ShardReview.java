@@ -1,12 +1,12 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.cluster.ShardRequests.Answers;
+import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
-import dev.dispatch.engine.instances.Permit;
-import dev.dispatch.engine.model.SaveLog.Comparison;
-import dev.dispatch.engine.model.SaveLog.Summary;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.ShardVersion;
+import dev.dispatch.engine.cluster.shards.ShardRequests.Answers;
+import dev.dispatch.engine.shard.SaveLog.Comparison;
+import dev.dispatch.engine.shard.SaveLog.Summary;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.common.ShardVersion;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;

@@ -1,9 +1,9 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.metrics.Meters;
-import dev.dispatch.engine.model.SaveLog.Summary;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.time.Daemons;
+import dev.dispatch.engine.background.Daemons;
+import dev.dispatch.engine.background.Meters;
+import dev.dispatch.engine.shard.SaveLog.Summary;
+import dev.dispatch.engine.shard.common.ShardId;
 import dev.dispatch.settings.DispatchProperties.Acknowledge;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.model.SaveLog;
-import dev.dispatch.engine.model.SaveLog.Summary;
-import dev.dispatch.engine.model.roster.ShardId;
+import dev.dispatch.engine.shard.SaveLog;
+import dev.dispatch.engine.shard.SaveLog.Summary;
+import dev.dispatch.engine.shard.common.ShardId;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

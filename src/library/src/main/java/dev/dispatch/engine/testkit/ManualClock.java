@@ -1,10 +1,10 @@
 package dev.dispatch.engine.testkit;
 
-import dev.dispatch.engine.call.FollowUpDelivery;
-import dev.dispatch.engine.call.watch.Watches;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.schedule.Timing;
-import dev.dispatch.engine.model.value.Deadline;
+import dev.dispatch.engine.client.FollowUpDelivery;
+import dev.dispatch.engine.client.watch.Watches;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.schedule.Timing;
+import dev.dispatch.engine.shard.worker.Deadline;
 import dev.dispatch.engine.turn.CurrentTurn;
 import java.time.Clock;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.testkit;
 
-import dev.dispatch.engine.beans.WorkerEventPublisher;
-import dev.dispatch.engine.beans.WorkersRegistrar;
+import dev.dispatch.engine.client.beans.WorkerEventPublisher;
+import dev.dispatch.engine.client.beans.WorkersRegistrar;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.recurring.JobReconciler;
 import dev.dispatch.worker.AutoConfigureTestWorkers;

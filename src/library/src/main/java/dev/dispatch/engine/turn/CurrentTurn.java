@@ -1,6 +1,6 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.shard.worker.OutboxRow;
 import dev.dispatch.worker.Turn;
 import org.jspecify.annotations.Nullable;
 

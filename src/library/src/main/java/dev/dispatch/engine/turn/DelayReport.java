@@ -1,8 +1,8 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.cluster.Delay;
-import dev.dispatch.engine.cluster.ReplicatingClient;
-import dev.dispatch.engine.instances.Permit;
+import dev.dispatch.engine.cluster.Permit;
+import dev.dispatch.engine.cluster.shards.Delay;
+import dev.dispatch.engine.cluster.shards.ReplicatingClient;
 import dev.dispatch.engine.turn.observation.KindMetrics;
 import java.util.List;
 import java.util.Optional;

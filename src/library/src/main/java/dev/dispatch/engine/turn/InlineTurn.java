@@ -1,7 +1,7 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.model.value.TurnResult;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.shard.worker.TurnResult;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import dev.dispatch.engine.turn.observation.CauseChain;
 import java.time.InstantSource;
 import java.util.ArrayList;

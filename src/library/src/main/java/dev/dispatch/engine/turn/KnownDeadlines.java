@@ -1,7 +1,7 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.Poll;
+import dev.dispatch.engine.shard.poll.Poll;
+import dev.dispatch.engine.shard.worker.Deadline;
 import dev.dispatch.engine.turn.limits.PollRounds;
 
 /**

@@ -1,14 +1,14 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.model.mailbox.Envelope;
-import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.schedule.Timing;
-import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.TurnResult.Outcome;
-import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
-import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.shard.mailbox.Envelope;
+import dev.dispatch.engine.shard.mailbox.Message;
+import dev.dispatch.engine.shard.mailbox.UsedKey;
+import dev.dispatch.engine.shard.schedule.Timing;
+import dev.dispatch.engine.shard.worker.Deadline;
+import dev.dispatch.engine.shard.worker.TurnResult.Outcome;
+import dev.dispatch.engine.shard.worker.WorkerEntry;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
+import dev.dispatch.engine.store.sql.StoreException;
 import dev.dispatch.engine.turn.limits.RetryBackoff;
 import dev.dispatch.engine.turn.observation.CauseChain;
 import dev.dispatch.worker.MessageRejectedException;

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.cluster.Delay;
+import dev.dispatch.engine.cluster.shards.Delay;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

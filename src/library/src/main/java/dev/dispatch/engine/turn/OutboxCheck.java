@@ -1,7 +1,7 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.model.value.Cutoff;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.shard.worker.Cutoff;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

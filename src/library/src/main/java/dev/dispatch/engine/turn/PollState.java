@@ -1,6 +1,6 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.model.value.Poll;
+import dev.dispatch.engine.shard.poll.Poll;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

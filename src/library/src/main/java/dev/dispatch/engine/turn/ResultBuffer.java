@@ -1,9 +1,9 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.Poll;
-import dev.dispatch.engine.model.value.TurnResult;
-import dev.dispatch.engine.model.value.TurnResults;
+import dev.dispatch.engine.shard.poll.Poll;
+import dev.dispatch.engine.shard.worker.Deadline;
+import dev.dispatch.engine.shard.worker.TurnResult;
+import dev.dispatch.engine.shard.worker.TurnResults;
 import java.util.ArrayList;
 import java.util.List;
 

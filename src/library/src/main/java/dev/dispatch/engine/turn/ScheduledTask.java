@@ -1,15 +1,15 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.model.schedule.At;
-import dev.dispatch.engine.model.schedule.CronStepException;
-import dev.dispatch.engine.model.schedule.DeadlineCheck;
-import dev.dispatch.engine.model.schedule.Timing;
-import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.ScheduleType;
-import dev.dispatch.engine.model.value.TurnResult.Outcome;
-import dev.dispatch.engine.model.value.WaitReason;
-import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.shard.schedule.At;
+import dev.dispatch.engine.shard.schedule.CronStepException;
+import dev.dispatch.engine.shard.schedule.DeadlineCheck;
+import dev.dispatch.engine.shard.schedule.Timing;
+import dev.dispatch.engine.shard.worker.Deadline;
+import dev.dispatch.engine.shard.worker.ScheduleType;
+import dev.dispatch.engine.shard.worker.TurnResult.Outcome;
+import dev.dispatch.engine.shard.worker.WaitReason;
+import dev.dispatch.engine.shard.worker.WorkerEntry;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import dev.dispatch.engine.turn.limits.RetryBackoff;
 import dev.dispatch.worker.GiveUpHandler;
 import dev.dispatch.worker.Workers;

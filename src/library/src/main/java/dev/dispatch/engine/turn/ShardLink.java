@@ -1,10 +1,10 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.protocol.ShardQuery.SweepReport;
-import dev.dispatch.engine.instances.Instances;
-import dev.dispatch.engine.model.roster.Sender;
-import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.Poll;
+import dev.dispatch.engine.shard.poll.Poll;
+import dev.dispatch.engine.shard.poll.Sender;
+import dev.dispatch.engine.shard.worker.Deadline;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;

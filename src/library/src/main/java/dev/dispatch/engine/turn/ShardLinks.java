@@ -1,9 +1,9 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.cluster.Delay;
-import dev.dispatch.engine.cluster.Shards;
 import dev.dispatch.engine.cluster.protocol.ShardQuery.SweepReport;
-import dev.dispatch.engine.model.value.Deadline;
+import dev.dispatch.engine.cluster.shards.Delay;
+import dev.dispatch.engine.cluster.shards.Shards;
+import dev.dispatch.engine.shard.worker.Deadline;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

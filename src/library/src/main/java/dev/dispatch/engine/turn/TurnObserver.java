@@ -1,8 +1,8 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.value.TurnResult;
-import dev.dispatch.engine.model.value.TurnResult.Outcome;
+import dev.dispatch.engine.shard.mailbox.Message;
+import dev.dispatch.engine.shard.worker.TurnResult;
+import dev.dispatch.engine.shard.worker.TurnResult.Outcome;
 import dev.dispatch.engine.turn.observation.CauseChain;
 import dev.dispatch.engine.turn.observation.FailureLog;
 import dev.dispatch.engine.turn.observation.KindMetrics;

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.shard.worker.OutboxRow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

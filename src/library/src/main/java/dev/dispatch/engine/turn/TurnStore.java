@@ -1,9 +1,9 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.protocol.Committer;
-import dev.dispatch.engine.model.mailbox.StoredKeys;
-import dev.dispatch.engine.model.mailbox.StoredOutbox;
-import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.shard.mailbox.StoredKeys;
+import dev.dispatch.engine.shard.mailbox.StoredOutbox;
+import dev.dispatch.engine.shard.mailbox.UsedKey;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;

@@ -1,9 +1,9 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.TurnResult.Outcome;
-import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.shard.mailbox.UsedKey;
+import dev.dispatch.engine.shard.worker.Deadline;
+import dev.dispatch.engine.shard.worker.TurnResult.Outcome;
+import dev.dispatch.engine.shard.worker.WorkerEntry;
 import dev.dispatch.engine.turn.observation.CauseChain;
 import dev.dispatch.worker.Turn;
 import org.jspecify.annotations.Nullable;

@@ -1,18 +1,18 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.schedule.Timing;
-import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.NewWorker;
-import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
-import dev.dispatch.engine.settings.WorkerSettings;
+import dev.dispatch.engine.shard.mailbox.Message;
+import dev.dispatch.engine.shard.schedule.Timing;
+import dev.dispatch.engine.shard.worker.Deadline;
+import dev.dispatch.engine.shard.worker.NewWorker;
+import dev.dispatch.engine.shard.worker.WorkerEntry;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.state.StateCodec.Decoded;
 import dev.dispatch.engine.state.UnplacedFieldsException;
 import dev.dispatch.engine.turn.observation.CauseChain;
 import dev.dispatch.engine.turn.observation.TracePropagator;
+import dev.dispatch.engine.turn.settings.WorkerSettings;
 import dev.dispatch.worker.Pipelined;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Schedule;

@@ -2,17 +2,17 @@ package dev.dispatch.engine.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.cluster.ShardClient;
 import dev.dispatch.engine.cluster.protocol.ShardCommand;
 import dev.dispatch.engine.cluster.protocol.ShardQuery;
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.mailbox.KeyCheck;
-import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.query.MessageSelection;
-import dev.dispatch.engine.model.query.NameFilter;
-import dev.dispatch.engine.model.query.Selection;
-import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.cluster.shards.ShardClient;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.mailbox.KeyCheck;
+import dev.dispatch.engine.shard.mailbox.Message;
+import dev.dispatch.engine.shard.query.MessageSelection;
+import dev.dispatch.engine.shard.query.NameFilter;
+import dev.dispatch.engine.shard.query.Selection;
+import dev.dispatch.engine.shard.worker.Deadline;
+import dev.dispatch.engine.shard.worker.NewWorker;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -7,7 +7,7 @@ import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.verifyNoInteractions;
 
-import dev.dispatch.engine.metrics.Meters;
+import dev.dispatch.engine.background.Meters;
 import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.testing.LoggedWarnings;
 import java.sql.Connection;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.sql.Database;
-import dev.dispatch.engine.sql.pool.ApplicationDatabase;
+import dev.dispatch.engine.store.sql.Database;
+import dev.dispatch.engine.store.sql.pool.ApplicationDatabase;
 import dev.dispatch.engine.store.tables.OpenStores;
 import dev.dispatch.engine.store.tables.WorkerSchema;
 import dev.dispatch.engine.store.tables.WorkerTable;

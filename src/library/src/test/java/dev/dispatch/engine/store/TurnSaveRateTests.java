@@ -2,10 +2,10 @@ package dev.dispatch.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.metrics.Meters;
-import dev.dispatch.engine.model.SaveLog;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.ShardVersion;
+import dev.dispatch.engine.background.Meters;
+import dev.dispatch.engine.shard.SaveLog;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.common.ShardVersion;
 import dev.dispatch.settings.DispatchProperties.Acknowledge;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

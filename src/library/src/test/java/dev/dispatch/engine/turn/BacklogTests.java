@@ -2,10 +2,10 @@ package dev.dispatch.engine.turn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.CommandHandler;
-import dev.dispatch.engine.model.Selections;
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.query.Selection;
+import dev.dispatch.engine.shard.CommandHandler;
+import dev.dispatch.engine.shard.Selections;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.query.Selection;
 import dev.dispatch.engine.turn.limits.CallBudget;
 import dev.dispatch.worker.Schedule;
 import java.time.Instant;

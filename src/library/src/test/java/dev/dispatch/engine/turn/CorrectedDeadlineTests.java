@@ -9,11 +9,11 @@ import static org.mockito.ArgumentMatchers.anyMap;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import dev.dispatch.engine.cluster.ShardClient;
 import dev.dispatch.engine.cluster.protocol.ShardCommand;
-import dev.dispatch.engine.model.schedule.WallClock;
-import dev.dispatch.engine.model.value.NewWorker;
-import dev.dispatch.engine.model.value.NewWorkers;
+import dev.dispatch.engine.cluster.shards.ShardClient;
+import dev.dispatch.engine.shard.schedule.WallClock;
+import dev.dispatch.engine.shard.worker.NewWorker;
+import dev.dispatch.engine.shard.worker.NewWorkers;
 import dev.dispatch.engine.turn.deploy.ScheduleReview;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.worker.Schedule;

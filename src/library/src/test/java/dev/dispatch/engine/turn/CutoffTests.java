@@ -7,12 +7,12 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.protocol.Committer;
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.mailbox.KeyCheck;
-import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.value.ShardCheckpoint;
-import dev.dispatch.engine.model.value.ShardVersion;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.common.ShardVersion;
+import dev.dispatch.engine.shard.mailbox.KeyCheck;
+import dev.dispatch.engine.shard.mailbox.Message;
+import dev.dispatch.engine.shard.save.OutboxReceipt;
+import dev.dispatch.engine.shard.save.ShardCheckpoint;
 import dev.dispatch.worker.Schedule;
 import java.time.Instant;
 import java.util.ArrayList;

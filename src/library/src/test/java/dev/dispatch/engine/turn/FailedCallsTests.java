@@ -3,9 +3,9 @@ package dev.dispatch.engine.turn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import dev.dispatch.engine.metrics.Meters;
-import dev.dispatch.engine.model.history.FailureGroup;
-import dev.dispatch.engine.model.value.ShardCount;
+import dev.dispatch.engine.background.Meters;
+import dev.dispatch.engine.shard.history.FailureGroup;
+import dev.dispatch.engine.shard.history.ShardCount;
 import dev.dispatch.engine.turn.observation.KindMetrics;
 import dev.dispatch.worker.MessageRejectedException;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package dev.dispatch.engine.turn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.shard.worker.Deadline;
+import dev.dispatch.engine.shard.worker.WorkerEntry;
 import dev.dispatch.worker.Schedule;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,9 +2,9 @@ package dev.dispatch.engine.turn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.CommandHandler;
-import dev.dispatch.engine.model.Selections;
-import dev.dispatch.engine.model.value.Poll;
+import dev.dispatch.engine.shard.CommandHandler;
+import dev.dispatch.engine.shard.Selections;
+import dev.dispatch.engine.shard.poll.Poll;
 import dev.dispatch.worker.Schedule;
 import java.util.ArrayList;
 import java.util.List;

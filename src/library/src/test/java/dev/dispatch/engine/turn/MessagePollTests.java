@@ -6,9 +6,9 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
+import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.cluster.protocol.Committer;
-import dev.dispatch.engine.instances.Permit;
-import dev.dispatch.engine.model.Selections;
+import dev.dispatch.engine.shard.Selections;
 import dev.dispatch.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.worker.MessageRejectedException;
 import dev.dispatch.worker.Schedule;

@@ -2,8 +2,8 @@ package dev.dispatch.engine.turn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.cluster.KindPause;
-import dev.dispatch.engine.model.value.Poll;
+import dev.dispatch.engine.cluster.shards.KindPause;
+import dev.dispatch.engine.shard.poll.Poll;
 import dev.dispatch.worker.Schedule;
 import java.time.Instant;
 import java.util.ArrayList;

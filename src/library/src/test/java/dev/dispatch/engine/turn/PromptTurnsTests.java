@@ -3,11 +3,11 @@ package dev.dispatch.engine.turn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 
-import dev.dispatch.engine.model.CommandHandler;
-import dev.dispatch.engine.model.Selections;
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.value.ShardCheckpoint;
-import dev.dispatch.engine.model.value.ShardVersion;
+import dev.dispatch.engine.shard.CommandHandler;
+import dev.dispatch.engine.shard.Selections;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.common.ShardVersion;
+import dev.dispatch.engine.shard.save.ShardCheckpoint;
 import dev.dispatch.worker.Schedule;
 import java.time.Duration;
 import java.time.Instant;

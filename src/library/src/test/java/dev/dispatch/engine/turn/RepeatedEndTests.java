@@ -2,13 +2,13 @@ package dev.dispatch.engine.turn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.mailbox.KeyCheck;
-import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.LoadCause;
-import dev.dispatch.engine.model.value.NewWorker;
-import dev.dispatch.engine.model.value.ShardVersion;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.common.ShardVersion;
+import dev.dispatch.engine.shard.mailbox.KeyCheck;
+import dev.dispatch.engine.shard.save.LoadCause;
+import dev.dispatch.engine.shard.save.OutboxReceipt;
+import dev.dispatch.engine.shard.worker.NewWorker;
 import dev.dispatch.engine.store.outbox.ApplyOutbox;
 import dev.dispatch.engine.store.outbox.PendingRow;
 import dev.dispatch.worker.Schedule;

@@ -2,7 +2,7 @@ package dev.dispatch.engine.turn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.settings.WorkerSettings;
+import dev.dispatch.engine.turn.settings.WorkerSettings;
 import dev.dispatch.simulation.VirtualTime;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.worker.Schedule;

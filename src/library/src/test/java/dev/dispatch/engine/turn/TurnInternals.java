@@ -1,12 +1,12 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.cluster.ClusterMonitor;
-import dev.dispatch.engine.cluster.ReplicatingClient;
-import dev.dispatch.engine.cluster.ShardClient;
-import dev.dispatch.engine.metrics.Meters;
-import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.schedule.WallClock;
-import dev.dispatch.engine.model.value.ShardCount;
+import dev.dispatch.engine.background.Meters;
+import dev.dispatch.engine.cluster.shards.ClusterMonitor;
+import dev.dispatch.engine.cluster.shards.ReplicatingClient;
+import dev.dispatch.engine.cluster.shards.ShardClient;
+import dev.dispatch.engine.shard.history.ShardCount;
+import dev.dispatch.engine.shard.mailbox.Message;
+import dev.dispatch.engine.shard.schedule.WallClock;
 import dev.dispatch.engine.turn.deploy.ScheduleReview;
 import dev.dispatch.engine.turn.observation.KindMetrics;
 import dev.dispatch.engine.turn.observation.ShardEventListener;

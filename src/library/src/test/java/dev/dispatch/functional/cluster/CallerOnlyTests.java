@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.boot.EngineInternals;
-import dev.dispatch.engine.instances.Instances;
-import dev.dispatch.engine.overview.Overview;
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.console.overview.Overview;
+import dev.dispatch.engine.spring.EngineInternals;
 import dev.dispatch.fixtures.CounterApplication;
 import dev.dispatch.fixtures.CounterApplication.Add;
 import dev.dispatch.fixtures.CounterApplication.Counters;

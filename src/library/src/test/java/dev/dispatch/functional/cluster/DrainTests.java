@@ -4,9 +4,9 @@ import static dev.dispatch.fixtures.ScriptedJobs.jobsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.boot.EngineInternals;
-import dev.dispatch.engine.instances.Instance;
-import dev.dispatch.engine.instances.Instances;
+import dev.dispatch.engine.cluster.Instance;
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.spring.EngineInternals;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.ScriptedJobs;
 import dev.dispatch.testing.Slow;

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.impl.HazelcastInstanceProxy;
-import dev.dispatch.engine.boot.EngineInternals;
-import dev.dispatch.engine.member.transport.Transport;
+import dev.dispatch.engine.cluster.member.transport.Transport;
+import dev.dispatch.engine.spring.EngineInternals;
 import dev.dispatch.fixtures.CounterApplication;
 import dev.dispatch.fixtures.CounterApplication.Add;
 import dev.dispatch.fixtures.DispatchExtension;
@@ -32,7 +32,7 @@ class EvictionTests {
         var instance = CounterApplication.in(dispatch)
                 .run(
                         "--logging.level.dev.dispatch.engine.store.membership=info",
-                        "--logging.level.dev.dispatch.engine.metrics=debug");
+                        "--logging.level.dev.dispatch.engine.background=debug");
         countersOf(instance).call("Counter", new Add(1));
         HazelcastInstance member = EngineInternals.member(instance);
         var operations = ((HazelcastInstanceProxy) member)

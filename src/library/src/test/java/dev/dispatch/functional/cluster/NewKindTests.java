@@ -4,8 +4,8 @@ import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.boot.EngineInternals;
-import dev.dispatch.engine.cluster.Shards;
+import dev.dispatch.engine.cluster.shards.Shards;
+import dev.dispatch.engine.spring.EngineInternals;
 import dev.dispatch.fixtures.DeviceApplication;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.InstanceBuilder;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.member.HostName;
+import dev.dispatch.engine.cluster.member.HostName;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.InstanceBuilder;
 import dev.dispatch.fixtures.ItemApplication;

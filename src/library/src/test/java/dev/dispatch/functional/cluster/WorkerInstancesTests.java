@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.boot.EngineInternals;
+import dev.dispatch.engine.spring.EngineInternals;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.ScriptedJobs;
 import dev.dispatch.testing.Slow;

@@ -2,7 +2,7 @@ package dev.dispatch.functional.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.boot.UnstartedApplication;
+import dev.dispatch.engine.spring.UnstartedApplication;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;

@@ -2,7 +2,7 @@ package dev.dispatch.functional.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.boot.UnstartedApplication;
+import dev.dispatch.engine.spring.UnstartedApplication;
 import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.UnsupportedEncodingException;

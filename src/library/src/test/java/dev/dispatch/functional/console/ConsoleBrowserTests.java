@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.boot.EngineInternals;
-import dev.dispatch.engine.instances.Instance;
-import dev.dispatch.engine.instances.Instances;
+import dev.dispatch.engine.cluster.Instance;
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.spring.EngineInternals;
 import dev.dispatch.fixtures.DeviceApplication;
 import dev.dispatch.fixtures.DeviceApplication.Device;
 import dev.dispatch.fixtures.DeviceApplication.Report;

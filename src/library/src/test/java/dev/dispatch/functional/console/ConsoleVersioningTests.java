@@ -2,7 +2,7 @@ package dev.dispatch.functional.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.boot.UnstartedApplication;
+import dev.dispatch.engine.spring.UnstartedApplication;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.boot.EngineInternals;
+import dev.dispatch.engine.spring.EngineInternals;
 import dev.dispatch.fixtures.DeviceApplication;
 import dev.dispatch.fixtures.DeviceApplication.Device;
 import dev.dispatch.fixtures.DispatchExtension;

@@ -3,8 +3,8 @@ package dev.dispatch.functional.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dispatch.engine.boot.EngineInternals;
-import dev.dispatch.engine.boot.UnstartedApplication;
+import dev.dispatch.engine.spring.EngineInternals;
+import dev.dispatch.engine.spring.UnstartedApplication;
 import dev.dispatch.worker.WorkerInstances;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.core.HazelcastInstance;
-import dev.dispatch.engine.boot.EngineInternals;
-import dev.dispatch.engine.instances.Instances;
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.spring.EngineInternals;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.HookedApplication;
 import dev.dispatch.fixtures.InstanceBuilder;

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.partition.PartitionService;
-import dev.dispatch.engine.boot.EngineInternals;
-import dev.dispatch.engine.member.internals.HazelcastInternals;
+import dev.dispatch.engine.cluster.member.internals.HazelcastInternals;
+import dev.dispatch.engine.spring.EngineInternals;
 import dev.dispatch.fixtures.CounterApplication;
 import dev.dispatch.fixtures.CounterApplication.Add;
 import dev.dispatch.fixtures.CounterApplication.Counters;

@@ -1,6 +1,6 @@
 package dev.dispatch.functional.lifecycle;
 
-import static dev.dispatch.engine.boot.EngineInternals.member;
+import static dev.dispatch.engine.spring.EngineInternals.member;
 import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -14,10 +14,10 @@ import com.hazelcast.internal.partition.MigrationInfo;
 import com.hazelcast.internal.partition.impl.InternalPartitionServiceImpl;
 import com.hazelcast.internal.partition.impl.MigrationInterceptor;
 import com.hazelcast.test.Accessors;
-import dev.dispatch.engine.boot.EngineInternals;
-import dev.dispatch.engine.instances.Instance;
-import dev.dispatch.engine.instances.LocalInstance;
-import dev.dispatch.engine.member.HostName;
+import dev.dispatch.engine.cluster.Instance;
+import dev.dispatch.engine.cluster.LocalInstance;
+import dev.dispatch.engine.cluster.member.HostName;
+import dev.dispatch.engine.spring.EngineInternals;
 import dev.dispatch.fixtures.DeviceApplication.Device;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.settings.StartRefusedException;

@@ -5,9 +5,9 @@ import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.boot.EngineInternals;
-import dev.dispatch.engine.cluster.Delay;
-import dev.dispatch.engine.cluster.InstanceSurvey;
+import dev.dispatch.engine.cluster.shards.Delay;
+import dev.dispatch.engine.cluster.shards.InstanceSurvey;
+import dev.dispatch.engine.spring.EngineInternals;
 import dev.dispatch.fixtures.BacklogApplication;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.PostgresqlServer;

@@ -3,7 +3,7 @@ package dev.dispatch.functional.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.boot.EngineInternals;
+import dev.dispatch.engine.spring.EngineInternals;
 import dev.dispatch.fixtures.InstanceBuilder;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.Nightly;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.boot.EngineInternals;
-import dev.dispatch.engine.boot.UnstartedApplication;
-import dev.dispatch.engine.overview.Overview;
+import dev.dispatch.engine.console.overview.Overview;
+import dev.dispatch.engine.spring.EngineInternals;
+import dev.dispatch.engine.spring.UnstartedApplication;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Worker;

@@ -3,7 +3,7 @@ package dev.dispatch.functional.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dispatch.engine.boot.UnstartedApplication;
+import dev.dispatch.engine.spring.UnstartedApplication;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.ScriptedJobs;
 import dev.dispatch.settings.StartRefusedException;

@@ -2,7 +2,7 @@ package dev.dispatch.functional.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.boot.UnstartedApplication;
+import dev.dispatch.engine.spring.UnstartedApplication;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

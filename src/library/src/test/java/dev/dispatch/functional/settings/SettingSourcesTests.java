@@ -2,7 +2,7 @@ package dev.dispatch.functional.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.boot.UnstartedApplication;
+import dev.dispatch.engine.spring.UnstartedApplication;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.settings.DispatchProperties.StoreType;
@@ -100,7 +100,7 @@ class SettingSourcesTests {
         assertThat(properties(UnstartedApplication.in(dispatch), "--spring.application.name=")
                         .cluster()
                         .name())
-                .isEqualTo("dev.dispatch.engine.boot");
+                .isEqualTo("dev.dispatch.engine.spring");
     }
 
     /** A file of properties keeps the blanks at the end of a line. */

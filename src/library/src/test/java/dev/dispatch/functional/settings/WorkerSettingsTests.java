@@ -3,9 +3,9 @@ package dev.dispatch.functional.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dispatch.engine.boot.UnstartedApplication;
-import dev.dispatch.engine.settings.WorkerSettings;
+import dev.dispatch.engine.spring.UnstartedApplication;
 import dev.dispatch.engine.turn.limits.RetryBackoff;
+import dev.dispatch.engine.turn.settings.WorkerSettings;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.worker.Kind;
 import dev.dispatch.worker.Worker;

@@ -4,7 +4,7 @@ import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.boot.EngineInternals;
+import dev.dispatch.engine.spring.EngineInternals;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.ScriptedJobs;
 import dev.dispatch.fixtures.TestDatabase;

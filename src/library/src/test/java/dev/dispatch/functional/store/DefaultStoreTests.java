@@ -4,8 +4,8 @@ import static dev.dispatch.fixtures.ScriptedJobs.jobsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dispatch.engine.boot.EngineInternals;
-import dev.dispatch.engine.boot.UnstartedApplication;
+import dev.dispatch.engine.spring.EngineInternals;
+import dev.dispatch.engine.spring.UnstartedApplication;
 import dev.dispatch.engine.store.tables.FormerFileCheck;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.InstanceBuilder;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import dev.dispatch.engine.call.KindWorkers;
+import dev.dispatch.engine.client.KindWorkers;
 import dev.dispatch.worker.OnCommit;
 import dev.dispatch.worker.Workers;
 import java.lang.reflect.Method;

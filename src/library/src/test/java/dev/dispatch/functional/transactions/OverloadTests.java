@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.spi.impl.PartitionSpecificRunnable;
+import dev.dispatch.engine.cluster.member.PeerMessage;
+import dev.dispatch.engine.cluster.member.internals.HazelcastInternals;
 import dev.dispatch.engine.cluster.protocol.Committer;
-import dev.dispatch.engine.member.PeerMessage;
-import dev.dispatch.engine.member.internals.HazelcastInternals;
-import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.shard.common.WorkerId;
 import dev.dispatch.engine.store.CommitLoop;
 import dev.dispatch.engine.store.outbox.RelayNotifier.WakeUp;
 import dev.dispatch.fixtures.CounterApplication;

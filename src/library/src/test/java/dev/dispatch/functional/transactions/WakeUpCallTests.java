@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.member.PeerMessage;
+import dev.dispatch.engine.cluster.member.PeerMessage;
 import dev.dispatch.engine.store.outbox.RelayNotifier.WakeUp;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.ItemApplication;

@@ -4,9 +4,9 @@ import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.boot.EngineInternals;
-import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.shard.worker.WorkerEntry;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
+import dev.dispatch.engine.spring.EngineInternals;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Status;

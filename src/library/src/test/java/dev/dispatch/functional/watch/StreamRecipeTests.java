@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.call.watch.WatchInternals;
+import dev.dispatch.engine.client.watch.WatchInternals;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.Nginx;
 import dev.dispatch.testing.Nightly;

@@ -6,7 +6,7 @@ import static org.mockito.Mockito.mock;
 import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.center.web.Visitor;
-import dev.dispatch.engine.member.HostName;
+import dev.dispatch.engine.cluster.member.HostName;
 import dev.dispatch.hook.ClusterMember;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.testing.TestSettings;

@@ -1,12 +1,12 @@
 package dev.dispatch.engine.cluster.heap;
 
-import dev.dispatch.engine.cluster.Shards;
+import dev.dispatch.engine.cluster.Instance;
+import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
-import dev.dispatch.engine.instances.Instance;
-import dev.dispatch.engine.instances.Instances;
-import dev.dispatch.engine.model.roster.CallTimes;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.ShardBytes;
+import dev.dispatch.engine.cluster.shards.Shards;
+import dev.dispatch.engine.shard.common.CallTimes;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.worker.ShardBytes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

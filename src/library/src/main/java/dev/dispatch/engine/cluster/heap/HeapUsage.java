@@ -1,7 +1,7 @@
 package dev.dispatch.engine.cluster.heap;
 
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.ShardBytes;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.worker.ShardBytes;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.cluster.protocol;
 
 import com.hazelcast.core.HazelcastInstance;
-import dev.dispatch.engine.instances.Instances;
+import dev.dispatch.engine.cluster.Instances;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,7 +4,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.core.ReadOnly;
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.engine.model.Shard;
+import dev.dispatch.engine.shard.Shard;
 import java.util.Map.Entry;
 import org.jspecify.annotations.Nullable;
 

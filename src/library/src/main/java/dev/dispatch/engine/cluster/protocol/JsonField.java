@@ -1,7 +1,7 @@
 package dev.dispatch.engine.cluster.protocol;
 
-import dev.dispatch.engine.model.query.FieldValue;
-import dev.dispatch.engine.model.query.StateField;
+import dev.dispatch.engine.shard.query.FieldValue;
+import dev.dispatch.engine.shard.query.StateField;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package dev.dispatch.engine.cluster.protocol;
 
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.query.MessageSelection;
-import dev.dispatch.engine.model.roster.AnswerCodec;
-import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.mailbox.Message;
+import dev.dispatch.engine.shard.memory.AnswerCodec;
+import dev.dispatch.engine.shard.query.MessageSelection;
+import dev.dispatch.engine.shard.worker.NewWorker;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Predicate;

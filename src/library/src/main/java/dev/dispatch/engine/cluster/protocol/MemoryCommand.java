@@ -3,7 +3,7 @@ package dev.dispatch.engine.cluster.protocol;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.engine.model.Shard;
+import dev.dispatch.engine.shard.Shard;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

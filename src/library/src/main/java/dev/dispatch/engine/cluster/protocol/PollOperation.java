@@ -3,9 +3,9 @@ package dev.dispatch.engine.cluster.protocol;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.engine.member.MemberConfig;
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.value.Poll;
+import dev.dispatch.engine.cluster.member.MemberConfig;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.poll.Poll;
 import java.util.Map.Entry;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.cluster.protocol;
 
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.value.Poll;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.poll.Poll;
 import java.util.Map.Entry;
 import org.jspecify.annotations.Nullable;
 

@@ -1,12 +1,12 @@
 package dev.dispatch.engine.cluster.protocol;
 
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.ShardMail;
-import dev.dispatch.engine.model.ShardMail.SendResult;
-import dev.dispatch.engine.model.mailbox.KeyCheck;
-import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.roster.AnswerCodec;
-import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.ShardMail;
+import dev.dispatch.engine.shard.ShardMail.SendResult;
+import dev.dispatch.engine.shard.mailbox.KeyCheck;
+import dev.dispatch.engine.shard.mailbox.Message;
+import dev.dispatch.engine.shard.memory.AnswerCodec;
+import dev.dispatch.engine.shard.worker.NewWorker;
 import java.util.UUID;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

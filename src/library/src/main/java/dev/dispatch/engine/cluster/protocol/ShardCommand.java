@@ -1,7 +1,7 @@
 package dev.dispatch.engine.cluster.protocol;
 
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.roster.AnswerCodec;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.memory.AnswerCodec;
 import java.util.function.Predicate;
 
 /**

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.cluster.protocol;
 
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.engine.model.Shard;
+import dev.dispatch.engine.shard.Shard;
 import java.util.Map.Entry;
 import org.jspecify.annotations.Nullable;
 

@@ -1,14 +1,14 @@
 package dev.dispatch.engine.cluster.protocol;
 
 import com.hazelcast.core.ReadOnly;
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.history.ShardOverview;
-import dev.dispatch.engine.model.query.Search;
-import dev.dispatch.engine.model.query.Search.Result;
-import dev.dispatch.engine.model.query.Selection;
-import dev.dispatch.engine.model.value.ShardCount;
-import dev.dispatch.engine.model.value.ShardVersion;
-import dev.dispatch.engine.model.value.WorkerLookupResult;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.common.ShardVersion;
+import dev.dispatch.engine.shard.history.ShardCount;
+import dev.dispatch.engine.shard.history.ShardOverview;
+import dev.dispatch.engine.shard.query.Search;
+import dev.dispatch.engine.shard.query.Search.Result;
+import dev.dispatch.engine.shard.query.Selection;
+import dev.dispatch.engine.shard.worker.WorkerLookupResult;
 import java.util.List;
 import java.util.Map.Entry;
 import java.util.Objects;

@@ -1,11 +1,11 @@
 package dev.dispatch.engine.cluster.protocol;
 
-import dev.dispatch.engine.model.CommandHandler;
-import dev.dispatch.engine.model.CommandHandler.UpdateResult;
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.roster.AnswerCodec;
-import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.StateChange;
+import dev.dispatch.engine.shard.CommandHandler;
+import dev.dispatch.engine.shard.CommandHandler.UpdateResult;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.memory.AnswerCodec;
+import dev.dispatch.engine.shard.worker.Deadline;
+import dev.dispatch.engine.shard.worker.StateChange;
 import java.util.UUID;
 import java.util.function.Predicate;
 

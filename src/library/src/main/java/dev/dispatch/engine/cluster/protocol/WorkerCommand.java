@@ -1,11 +1,11 @@
 package dev.dispatch.engine.cluster.protocol;
 
-import dev.dispatch.engine.model.CommandHandler;
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.query.Selection;
-import dev.dispatch.engine.model.roster.AnswerCodec;
-import dev.dispatch.engine.model.roster.ProcessedCommands;
-import dev.dispatch.engine.model.value.NewWorkers;
+import dev.dispatch.engine.shard.CommandHandler;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.memory.AnswerCodec;
+import dev.dispatch.engine.shard.memory.ProcessedCommands;
+import dev.dispatch.engine.shard.query.Selection;
+import dev.dispatch.engine.shard.worker.NewWorkers;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store.membership;
 
-import dev.dispatch.engine.member.HostName;
-import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.cluster.member.HostName;
+import dev.dispatch.engine.store.sql.StoreException;
 import dev.dispatch.engine.store.tables.HeartbeatTimes;
 import dev.dispatch.engine.store.tables.InstanceTable;
 import dev.dispatch.engine.store.tables.InstanceTable.ClusterRow;

@@ -1,12 +1,12 @@
 package dev.dispatch.engine.store.membership;
 
-import dev.dispatch.engine.instances.Permit;
-import dev.dispatch.engine.instances.PermitSource;
-import dev.dispatch.engine.instances.checks.FreezeDetector;
+import dev.dispatch.engine.background.Watchdog;
+import dev.dispatch.engine.cluster.Permit;
+import dev.dispatch.engine.cluster.PermitSource;
+import dev.dispatch.engine.cluster.checks.FreezeDetector;
 import dev.dispatch.engine.store.membership.LocalMember.Peer;
 import dev.dispatch.engine.store.tables.HeartbeatTimes;
 import dev.dispatch.engine.store.tables.MemberList;
-import dev.dispatch.engine.time.Watchdog;
 import dev.dispatch.settings.StartRefusedException;
 import java.time.Duration;
 import java.util.Collections;

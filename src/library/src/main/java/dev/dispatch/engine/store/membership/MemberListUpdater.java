@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store.membership;
 
-import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.membership.LocalMember.Peer;
+import dev.dispatch.engine.store.sql.StoreException;
 import dev.dispatch.engine.store.tables.HeartbeatTimes;
 import dev.dispatch.engine.store.tables.InstanceTable.InstanceRow;
 import dev.dispatch.engine.store.tables.MemberList;

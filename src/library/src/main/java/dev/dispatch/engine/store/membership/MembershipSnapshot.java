@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.membership;
 
-import dev.dispatch.engine.cluster.KindPause;
+import dev.dispatch.engine.cluster.shards.KindPause;
 import dev.dispatch.engine.store.tables.HeartbeatTimes;
 import dev.dispatch.engine.store.tables.InstanceTable.InstanceRow;
 import dev.dispatch.engine.store.tables.MemberList;

@@ -9,7 +9,8 @@
  * <ol>
  *   <li>The kernel closes the connections of the process. At the other instances, {@code LostConnectionListener} finds
  *       its port closed, and Hazelcast removes the member from the view. A frozen or cut-off instance closes nothing,
- *       so {@code FastFailover} removes it after {@code failure-detection}. Both classes are in {@code engine.member}.
+ *       so {@code FastFailover} removes it after {@code failure-detection}. Both classes are in
+ *       {@code engine.cluster.member}.
  *   <li>Hazelcast promotes the backups of the lost shards, while the next three steps run.
  *   <li>{@link MemberListPermits} finds that the view lacks a listed member, and makes the permit pending. New turns
  *       and calls wait at all instances.

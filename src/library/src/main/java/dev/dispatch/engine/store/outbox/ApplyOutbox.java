@@ -1,23 +1,23 @@
 package dev.dispatch.engine.store.outbox;
 
-import static dev.dispatch.engine.model.roster.ProcessedCommands.NO_ID;
+import static dev.dispatch.engine.shard.memory.ProcessedCommands.NO_ID;
 
 import dev.dispatch.engine.cluster.protocol.ShardOperation;
 import dev.dispatch.engine.cluster.protocol.UpdateCommand.UpdateWorker;
-import dev.dispatch.engine.model.CommandHandler;
-import dev.dispatch.engine.model.OutboxHandler;
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.ShardMail;
-import dev.dispatch.engine.model.mailbox.KeyCheck;
-import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.query.Selection;
-import dev.dispatch.engine.model.roster.AnswerCodec;
-import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.value.NewWorker;
-import dev.dispatch.engine.model.value.NewWorkers;
-import dev.dispatch.engine.model.value.OutboxRow.Operation;
-import dev.dispatch.engine.model.value.ShardVersion;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.shard.CommandHandler;
+import dev.dispatch.engine.shard.OutboxHandler;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.ShardMail;
+import dev.dispatch.engine.shard.common.ShardVersion;
+import dev.dispatch.engine.shard.mailbox.KeyCheck;
+import dev.dispatch.engine.shard.mailbox.Message;
+import dev.dispatch.engine.shard.memory.AnswerCodec;
+import dev.dispatch.engine.shard.query.Selection;
+import dev.dispatch.engine.shard.save.OutboxReceipt;
+import dev.dispatch.engine.shard.worker.NewWorker;
+import dev.dispatch.engine.shard.worker.NewWorkers;
+import dev.dispatch.engine.shard.worker.OutboxRow.Operation;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;

@@ -1,17 +1,17 @@
 package dev.dispatch.engine.store.outbox;
 
-import dev.dispatch.engine.cluster.ShardRequests;
 import dev.dispatch.engine.cluster.protocol.ShardQuery;
 import dev.dispatch.engine.cluster.protocol.UpdateCommand;
-import dev.dispatch.engine.model.mailbox.KeyCheck;
-import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.NewWorker;
-import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.ShardVersion;
-import dev.dispatch.engine.model.value.WorkerId;
-import dev.dispatch.engine.model.value.WorkerLookupResult;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.cluster.shards.ShardRequests;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.common.ShardVersion;
+import dev.dispatch.engine.shard.common.WorkerId;
+import dev.dispatch.engine.shard.mailbox.KeyCheck;
+import dev.dispatch.engine.shard.save.OutboxReceipt;
+import dev.dispatch.engine.shard.worker.NewWorker;
+import dev.dispatch.engine.shard.worker.OutboxRow;
+import dev.dispatch.engine.shard.worker.WorkerLookupResult;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import dev.dispatch.engine.store.outbox.OutboxPage.Rest;
 import java.time.InstantSource;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.store.outbox;
 
-import static dev.dispatch.engine.member.RecordCodec.recordType;
+import static dev.dispatch.engine.cluster.member.RecordCodec.recordType;
 
-import dev.dispatch.engine.member.CompactType;
+import dev.dispatch.engine.cluster.member.CompactType;
 import java.util.List;
 
 /** The Compact types of the commands that the outbox sends to shards. */

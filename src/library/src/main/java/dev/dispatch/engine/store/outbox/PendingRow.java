@@ -1,11 +1,11 @@
 package dev.dispatch.engine.store.outbox;
 
-import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.NewWorker;
-import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.common.WorkerId;
+import dev.dispatch.engine.shard.mailbox.Message;
+import dev.dispatch.engine.shard.save.OutboxReceipt;
+import dev.dispatch.engine.shard.worker.NewWorker;
+import dev.dispatch.engine.shard.worker.OutboxRow;
 import org.jspecify.annotations.Nullable;
 
 /**

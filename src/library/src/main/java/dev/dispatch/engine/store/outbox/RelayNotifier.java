@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store.outbox;
 
-import dev.dispatch.engine.cluster.Shards;
-import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.cluster.shards.Shards;
+import dev.dispatch.engine.shard.common.WorkerId;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;

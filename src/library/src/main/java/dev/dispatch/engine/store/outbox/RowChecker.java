@@ -1,12 +1,12 @@
 package dev.dispatch.engine.store.outbox;
 
 import dev.dispatch.engine.cluster.protocol.UpdateCommand;
-import dev.dispatch.engine.model.mailbox.KeyCheck;
-import dev.dispatch.engine.model.roster.ArrayBytes;
-import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.WorkerId;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.shard.common.ArrayBytes;
+import dev.dispatch.engine.shard.common.WorkerId;
+import dev.dispatch.engine.shard.mailbox.KeyCheck;
+import dev.dispatch.engine.shard.save.OutboxReceipt;
+import dev.dispatch.engine.shard.worker.OutboxRow;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import dev.dispatch.engine.store.outbox.ApplyOutbox.Verdict;
 import java.util.HashSet;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.store.outbox;
 
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.ShardVersion;
-import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.common.ShardVersion;
+import dev.dispatch.engine.shard.common.WorkerId;
 import dev.dispatch.engine.store.outbox.ApplyOutbox.Result;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store.outbox;
 
-import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.shard.common.WorkerId;
+import dev.dispatch.engine.shard.worker.OutboxRow;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store.outbox;
 
-import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.shard.save.OutboxReceipt;
+import dev.dispatch.engine.shard.worker.OutboxRow;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -2,13 +2,13 @@ package dev.dispatch.engine.store.tables;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dispatch.engine.model.history.History;
-import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.ManualRuns;
-import dev.dispatch.engine.model.value.PendingEnlist;
-import dev.dispatch.engine.model.value.WaitReason;
-import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerEntry.Attempt;
+import dev.dispatch.engine.shard.history.History;
+import dev.dispatch.engine.shard.worker.Deadline;
+import dev.dispatch.engine.shard.worker.ManualRuns;
+import dev.dispatch.engine.shard.worker.PendingEnlist;
+import dev.dispatch.engine.shard.worker.WaitReason;
+import dev.dispatch.engine.shard.worker.WorkerEntry;
+import dev.dispatch.engine.shard.worker.WorkerEntry.Attempt;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.sql.pool.ApplicationDatabase;
+import dev.dispatch.engine.store.sql.pool.ApplicationDatabase;
 import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.settings.InvalidSettingsException;
 import dev.dispatch.settings.StartRefusedException;

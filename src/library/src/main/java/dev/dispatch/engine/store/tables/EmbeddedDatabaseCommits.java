@@ -1,9 +1,9 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.sql.Database;
-import dev.dispatch.engine.sql.Dialect;
-import dev.dispatch.engine.sql.StoreException;
-import dev.dispatch.engine.sql.dialect.Dialects;
+import dev.dispatch.engine.store.sql.Database;
+import dev.dispatch.engine.store.sql.Dialect;
+import dev.dispatch.engine.store.sql.StoreException;
+import dev.dispatch.engine.store.sql.dialect.Dialects;
 import dev.dispatch.engine.store.tables.FencedTable.Committed;
 import dev.dispatch.engine.store.tables.FencedTable.Outcome;
 import java.sql.SQLException;

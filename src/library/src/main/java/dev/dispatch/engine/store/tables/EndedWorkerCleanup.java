@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.store.sql.Database;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,9 +1,9 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.model.query.NameFilter;
-import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.shard.query.NameFilter;
+import dev.dispatch.engine.shard.save.OutboxReceipt;
 import dev.dispatch.engine.store.outbox.table.OutboxTable;
+import dev.dispatch.engine.store.sql.Database;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.ArrayList;
 import java.util.HashSet;

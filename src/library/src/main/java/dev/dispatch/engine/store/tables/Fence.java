@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.store.sql.StoreException;
 import dev.dispatch.engine.store.tables.FencedTable.Outcome;
 import dev.dispatch.engine.store.tables.FencedTable.StaleEpoch;
 import dev.dispatch.engine.store.tables.FencedTable.StaleVersion;

@@ -1,14 +1,14 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.RejectedWorker;
-import dev.dispatch.engine.model.value.ShardCheckpoint;
-import dev.dispatch.engine.model.value.ShardVersion;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
-import dev.dispatch.engine.sql.Database;
-import dev.dispatch.engine.sql.StoreException;
-import dev.dispatch.engine.sql.session.WaitListener;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.common.ShardVersion;
+import dev.dispatch.engine.shard.save.RejectedWorker;
+import dev.dispatch.engine.shard.save.ShardCheckpoint;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
+import dev.dispatch.engine.store.sql.Database;
+import dev.dispatch.engine.store.sql.StoreException;
+import dev.dispatch.engine.store.sql.session.WaitListener;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.sql.Database;
-import dev.dispatch.engine.sql.StoreException;
-import dev.dispatch.engine.sql.dialect.Dialects;
-import dev.dispatch.engine.sql.pool.ConnectionPool;
+import dev.dispatch.engine.store.sql.Database;
+import dev.dispatch.engine.store.sql.StoreException;
+import dev.dispatch.engine.store.sql.dialect.Dialects;
+import dev.dispatch.engine.store.sql.pool.ConnectionPool;
 import dev.dispatch.settings.StartRefusedException;
 import java.io.File;
 import java.nio.file.Files;

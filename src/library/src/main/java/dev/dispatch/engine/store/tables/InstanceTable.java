@@ -1,12 +1,12 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.member.MemberConfig;
-import dev.dispatch.engine.member.network.MemberAddresses;
-import dev.dispatch.engine.member.network.MemberNetwork;
-import dev.dispatch.engine.sql.Database;
-import dev.dispatch.engine.sql.StatementPipeline;
-import dev.dispatch.engine.sql.StoreException;
-import dev.dispatch.engine.sql.pool.PostgresqlHosts;
+import dev.dispatch.engine.cluster.member.MemberConfig;
+import dev.dispatch.engine.cluster.member.network.MemberAddresses;
+import dev.dispatch.engine.cluster.member.network.MemberNetwork;
+import dev.dispatch.engine.store.sql.Database;
+import dev.dispatch.engine.store.sql.StatementPipeline;
+import dev.dispatch.engine.store.sql.StoreException;
+import dev.dispatch.engine.store.sql.pool.PostgresqlHosts;
 import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.sql.ResultSet;

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.model.mailbox.StoredKeys;
-import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.shard.mailbox.StoredKeys;
+import dev.dispatch.engine.shard.mailbox.UsedKey;
+import dev.dispatch.engine.store.sql.Database;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

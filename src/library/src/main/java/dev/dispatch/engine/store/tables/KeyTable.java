@@ -1,12 +1,12 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.sql.Database;
-import dev.dispatch.engine.sql.Upsert;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.mailbox.Message;
+import dev.dispatch.engine.shard.mailbox.UsedKey;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.PendingRow;
+import dev.dispatch.engine.store.sql.Database;
+import dev.dispatch.engine.store.sql.Upsert;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.sql.StoreException;
-import dev.dispatch.engine.time.Daemons;
+import dev.dispatch.engine.background.Daemons;
+import dev.dispatch.engine.store.sql.StoreException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;

@@ -1,13 +1,13 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.model.mailbox.Envelope;
-import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.mailbox.RemovedMessage;
-import dev.dispatch.engine.model.query.SearchText;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.sql.Database;
-import dev.dispatch.engine.sql.StoreException;
-import dev.dispatch.engine.sql.Upsert;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.mailbox.Envelope;
+import dev.dispatch.engine.shard.mailbox.Message;
+import dev.dispatch.engine.shard.mailbox.RemovedMessage;
+import dev.dispatch.engine.shard.query.SearchText;
+import dev.dispatch.engine.store.sql.Database;
+import dev.dispatch.engine.store.sql.StoreException;
+import dev.dispatch.engine.store.sql.Upsert;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -1,10 +1,10 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.cluster.KindPause;
-import dev.dispatch.engine.sql.Database;
-import dev.dispatch.engine.sql.StatementPipeline;
-import dev.dispatch.engine.sql.StoreException;
-import dev.dispatch.engine.sql.Upsert;
+import dev.dispatch.engine.cluster.shards.KindPause;
+import dev.dispatch.engine.store.sql.Database;
+import dev.dispatch.engine.store.sql.StatementPipeline;
+import dev.dispatch.engine.store.sql.StoreException;
+import dev.dispatch.engine.store.sql.Upsert;
 import dev.dispatch.engine.store.tables.InstanceTable.ClusterRow;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Instant;

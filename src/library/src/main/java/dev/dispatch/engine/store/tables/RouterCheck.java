@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.store.sql.Database;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.sql.Connection;

@@ -1,9 +1,9 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.model.roster.ArrayBytes;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.sql.Database;
-import dev.dispatch.engine.sql.Dialect;
+import dev.dispatch.engine.shard.common.ArrayBytes;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.store.sql.Database;
+import dev.dispatch.engine.store.sql.Dialect;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.model.query.NameFilter;
-import dev.dispatch.engine.model.query.SearchText;
+import dev.dispatch.engine.shard.query.NameFilter;
+import dev.dispatch.engine.shard.query.SearchText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

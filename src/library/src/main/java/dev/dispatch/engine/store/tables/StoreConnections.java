@@ -1,10 +1,10 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.sql.Database;
-import dev.dispatch.engine.sql.TableNames;
-import dev.dispatch.engine.sql.dialect.Dialects;
-import dev.dispatch.engine.sql.pool.ApplicationDatabase;
-import dev.dispatch.engine.sql.pool.ConnectionPool;
+import dev.dispatch.engine.store.sql.Database;
+import dev.dispatch.engine.store.sql.TableNames;
+import dev.dispatch.engine.store.sql.dialect.Dialects;
+import dev.dispatch.engine.store.sql.pool.ApplicationDatabase;
+import dev.dispatch.engine.store.sql.pool.ConnectionPool;
 import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.settings.StoreLocation;
 import java.util.function.Supplier;

@@ -1,13 +1,13 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.ShardVersion;
-import dev.dispatch.engine.sql.Database;
-import dev.dispatch.engine.sql.Dialect;
-import dev.dispatch.engine.sql.StatementPipeline;
-import dev.dispatch.engine.sql.dialect.Dialects;
-import dev.dispatch.engine.sql.dialect.MysqlDialect;
-import dev.dispatch.engine.sql.dialect.PostgresqlDialect;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.common.ShardVersion;
+import dev.dispatch.engine.store.sql.Database;
+import dev.dispatch.engine.store.sql.Dialect;
+import dev.dispatch.engine.store.sql.StatementPipeline;
+import dev.dispatch.engine.store.sql.dialect.Dialects;
+import dev.dispatch.engine.store.sql.dialect.MysqlDialect;
+import dev.dispatch.engine.store.sql.dialect.PostgresqlDialect;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,15 +1,15 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.cluster.Shards;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
-import dev.dispatch.engine.model.value.WorkerSnapshot.Cause;
-import dev.dispatch.engine.sql.Database;
-import dev.dispatch.engine.sql.StatementPipeline;
-import dev.dispatch.engine.sql.StoreException;
-import dev.dispatch.engine.sql.dialect.Dialects;
+import dev.dispatch.engine.cluster.shards.Shards;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.worker.Deadline;
+import dev.dispatch.engine.shard.worker.WorkerEntry;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot.Cause;
+import dev.dispatch.engine.store.sql.Database;
+import dev.dispatch.engine.store.sql.StatementPipeline;
+import dev.dispatch.engine.store.sql.StoreException;
+import dev.dispatch.engine.store.sql.dialect.Dialects;
 import dev.dispatch.hook.StoreImport;
 import dev.dispatch.settings.StartRefusedException;
 import java.time.Duration;

@@ -2,12 +2,12 @@ package dev.dispatch.engine.store.tables;
 
 import static dev.dispatch.engine.store.tables.WorkerColumn.UPSERT;
 
-import dev.dispatch.engine.model.query.NameFilter;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
-import dev.dispatch.engine.sql.Database;
-import dev.dispatch.engine.sql.Dialect;
-import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.query.NameFilter;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
+import dev.dispatch.engine.store.sql.Database;
+import dev.dispatch.engine.store.sql.Dialect;
+import dev.dispatch.engine.store.sql.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

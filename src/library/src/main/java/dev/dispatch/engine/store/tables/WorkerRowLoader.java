@@ -1,13 +1,13 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.mailbox.Envelope;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.ShardBytes;
-import dev.dispatch.engine.model.value.ShardVersion;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
-import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.common.ShardVersion;
+import dev.dispatch.engine.shard.mailbox.Envelope;
+import dev.dispatch.engine.shard.worker.ShardBytes;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import dev.dispatch.engine.store.outbox.table.OutboxTable;
+import dev.dispatch.engine.store.sql.Database;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;

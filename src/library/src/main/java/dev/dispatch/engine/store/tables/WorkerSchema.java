@@ -2,13 +2,13 @@ package dev.dispatch.engine.store.tables;
 
 import static dev.dispatch.engine.store.tables.WorkerColumn.TABLE;
 
-import dev.dispatch.engine.model.roster.WorkerName;
-import dev.dispatch.engine.sql.Database;
-import dev.dispatch.engine.sql.Dialect;
-import dev.dispatch.engine.sql.SchemaMigrations;
-import dev.dispatch.engine.sql.StoreException;
-import dev.dispatch.engine.sql.TableNames;
-import dev.dispatch.engine.sql.dialect.Dialects;
+import dev.dispatch.engine.shard.common.WorkerName;
+import dev.dispatch.engine.store.sql.Database;
+import dev.dispatch.engine.store.sql.Dialect;
+import dev.dispatch.engine.store.sql.SchemaMigrations;
+import dev.dispatch.engine.store.sql.StoreException;
+import dev.dispatch.engine.store.sql.TableNames;
+import dev.dispatch.engine.store.sql.dialect.Dialects;
 import dev.dispatch.worker.Workers;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -2,15 +2,15 @@ package dev.dispatch.engine.store.tables;
 
 import static dev.dispatch.engine.store.tables.WorkerColumn.TABLE;
 
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.roster.CallTimes;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.ShardCheckpoint;
-import dev.dispatch.engine.model.value.ShardVersion;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
-import dev.dispatch.engine.sql.Database;
-import dev.dispatch.engine.sql.pool.EmbeddedDatabaseCheck;
-import dev.dispatch.engine.sql.session.WaitListener;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.common.CallTimes;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.common.ShardVersion;
+import dev.dispatch.engine.shard.save.ShardCheckpoint;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
+import dev.dispatch.engine.store.sql.Database;
+import dev.dispatch.engine.store.sql.pool.EmbeddedDatabaseCheck;
+import dev.dispatch.engine.store.sql.session.WaitListener;
 import dev.dispatch.engine.store.tables.KeyTable.ExpiredKeyCleanup;
 import java.time.Duration;
 import java.util.HashMap;

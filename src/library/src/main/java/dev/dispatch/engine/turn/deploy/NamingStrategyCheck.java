@@ -1,8 +1,8 @@
 package dev.dispatch.engine.turn.deploy;
 
-import dev.dispatch.engine.cluster.Shards;
 import dev.dispatch.engine.cluster.protocol.ShardQuery;
-import dev.dispatch.engine.model.query.Search;
+import dev.dispatch.engine.cluster.shards.Shards;
+import dev.dispatch.engine.shard.query.Search;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.settings.StartRefusedException;

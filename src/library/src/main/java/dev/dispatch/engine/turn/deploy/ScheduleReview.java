@@ -1,14 +1,14 @@
 package dev.dispatch.engine.turn.deploy;
 
-import dev.dispatch.engine.cluster.ShardClient;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.CommandHandler;
-import dev.dispatch.engine.model.schedule.DeadlineCheck;
-import dev.dispatch.engine.model.schedule.Timing;
-import dev.dispatch.engine.model.schedule.WallClock;
-import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.cluster.shards.ShardClient;
+import dev.dispatch.engine.shard.CommandHandler;
+import dev.dispatch.engine.shard.schedule.DeadlineCheck;
+import dev.dispatch.engine.shard.schedule.Timing;
+import dev.dispatch.engine.shard.schedule.WallClock;
+import dev.dispatch.engine.shard.worker.Deadline;
+import dev.dispatch.engine.shard.worker.WorkerEntry;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.worker.UnreadableStateException;
 import dev.dispatch.worker.Workers;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.turn.limits;
 
-import dev.dispatch.engine.model.mailbox.Envelope;
-import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.shard.mailbox.Envelope;
+import dev.dispatch.engine.shard.mailbox.UsedKey;
 import dev.dispatch.worker.Pipelined;
 import java.util.Iterator;
 import java.util.List;

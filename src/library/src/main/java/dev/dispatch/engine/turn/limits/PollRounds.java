@@ -1,6 +1,6 @@
 package dev.dispatch.engine.turn.limits;
 
-import dev.dispatch.engine.model.value.Deadline;
+import dev.dispatch.engine.shard.worker.Deadline;
 
 /**
  * Batches the polls of a busy kind into rounds, because a poll costs about the same whatever it carries. A turn or

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.turn.limits;
 
-import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
-import dev.dispatch.engine.settings.WorkerSettings;
+import dev.dispatch.engine.shard.worker.WorkerEntry;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
+import dev.dispatch.engine.turn.settings.WorkerSettings;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.UUID;

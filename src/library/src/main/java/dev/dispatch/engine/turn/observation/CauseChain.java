@@ -1,6 +1,6 @@
 package dev.dispatch.engine.turn.observation;
 
-import dev.dispatch.engine.model.mailbox.Rejections;
+import dev.dispatch.engine.shard.mailbox.Rejections;
 import dev.dispatch.worker.MessageRejectedException;
 import java.util.ArrayList;
 import java.util.Collections;

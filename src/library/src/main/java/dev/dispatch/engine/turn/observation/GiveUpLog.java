@@ -1,7 +1,7 @@
 package dev.dispatch.engine.turn.observation;
 
-import dev.dispatch.engine.model.mailbox.Envelope;
-import dev.dispatch.engine.model.value.ShardEvents;
+import dev.dispatch.engine.shard.mailbox.Envelope;
+import dev.dispatch.engine.shard.poll.ShardEvents;
 
 /**
  * Logs what the shards of a kind have given up: messages that became dead letters, and turns that used up their

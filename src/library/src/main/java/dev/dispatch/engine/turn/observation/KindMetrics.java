@@ -1,12 +1,12 @@
 package dev.dispatch.engine.turn.observation;
 
-import dev.dispatch.engine.cluster.KindPause;
-import dev.dispatch.engine.metrics.Meters;
-import dev.dispatch.engine.model.history.FailureGroup;
-import dev.dispatch.engine.model.mailbox.MailCount;
-import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.value.ShardCount;
-import dev.dispatch.engine.model.value.TurnResult;
+import dev.dispatch.engine.background.Meters;
+import dev.dispatch.engine.cluster.shards.KindPause;
+import dev.dispatch.engine.shard.history.FailureGroup;
+import dev.dispatch.engine.shard.history.ShardCount;
+import dev.dispatch.engine.shard.mailbox.MailCount;
+import dev.dispatch.engine.shard.mailbox.Message;
+import dev.dispatch.engine.shard.worker.TurnResult;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import java.util.Arrays;

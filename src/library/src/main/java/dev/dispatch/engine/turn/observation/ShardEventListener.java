@@ -1,6 +1,6 @@
 package dev.dispatch.engine.turn.observation;
 
-import dev.dispatch.engine.model.value.ShardEvents;
+import dev.dispatch.engine.shard.poll.ShardEvents;
 
 /** Listens to the events of the shards that this instance owns. */
 @FunctionalInterface

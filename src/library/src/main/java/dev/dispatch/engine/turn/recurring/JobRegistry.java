@@ -1,9 +1,9 @@
 package dev.dispatch.engine.turn.recurring;
 
-import dev.dispatch.engine.settings.KindSettings;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.turn.TurnObserver;
 import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.engine.turn.settings.KindSettings;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Workers;
 import java.time.InstantSource;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.turn.recurring;
 
-import dev.dispatch.engine.model.roster.WorkerName;
-import dev.dispatch.engine.settings.KindSettings;
+import dev.dispatch.engine.shard.common.WorkerName;
+import dev.dispatch.engine.turn.settings.KindSettings;
 import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.worker.Recurring;
 import java.lang.reflect.Method;

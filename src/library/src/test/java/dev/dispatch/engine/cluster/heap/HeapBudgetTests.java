@@ -3,8 +3,8 @@ package dev.dispatch.engine.cluster.heap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.ShardBytes;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.worker.ShardBytes;
 import dev.dispatch.worker.InsufficientMemoryException;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import static dev.dispatch.engine.store.membership.ScriptedCluster.together;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.dispatch.engine.instances.Permit;
+import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.store.membership.ScriptedCluster.Node;
 import dev.dispatch.settings.StartRefusedException;
 import java.util.ArrayList;

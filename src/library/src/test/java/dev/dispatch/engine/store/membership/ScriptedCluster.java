@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.membership;
 
-import dev.dispatch.engine.instances.Permit;
+import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.store.membership.LocalMember.Peer;
 import dev.dispatch.engine.store.tables.ClockedInstanceTable;
 import dev.dispatch.engine.store.tables.InstanceTable.Identity;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.Engine;
+import dev.dispatch.engine.spring.lifecycle.Engine;
 import dev.dispatch.fixtures.CounterApplication;
 import dev.dispatch.fixtures.CounterApplication.Add;
 import dev.dispatch.fixtures.DispatchExtension;

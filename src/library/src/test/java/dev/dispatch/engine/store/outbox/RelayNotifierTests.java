@@ -6,9 +6,9 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import com.hazelcast.cluster.Member;
-import dev.dispatch.engine.cluster.Shards;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.cluster.shards.Shards;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.common.WorkerId;
 import dev.dispatch.engine.store.outbox.RelayNotifier.WakeUp;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -2,12 +2,12 @@ package dev.dispatch.engine.store.tables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.history.History;
-import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.ManualRuns;
-import dev.dispatch.engine.model.value.PendingEnlist;
-import dev.dispatch.engine.model.value.WaitReason;
-import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.shard.history.History;
+import dev.dispatch.engine.shard.worker.Deadline;
+import dev.dispatch.engine.shard.worker.ManualRuns;
+import dev.dispatch.engine.shard.worker.PendingEnlist;
+import dev.dispatch.engine.shard.worker.WaitReason;
+import dev.dispatch.engine.shard.worker.WorkerEntry;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.sql.StoreException;
-import dev.dispatch.engine.sql.pool.ApplicationDatabase;
+import dev.dispatch.engine.store.sql.StoreException;
+import dev.dispatch.engine.store.sql.pool.ApplicationDatabase;
 import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.PostgresqlServer;

@@ -2,11 +2,11 @@ package dev.dispatch.engine.store.tables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.ShardCheckpoint;
-import dev.dispatch.engine.model.value.ShardVersion;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.common.ShardVersion;
+import dev.dispatch.engine.shard.save.OutboxReceipt;
+import dev.dispatch.engine.shard.save.ShardCheckpoint;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import dev.dispatch.engine.store.tables.FencedTable.Committed;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.sql.StoreException;
-import dev.dispatch.engine.sql.pool.ApplicationDatabase;
+import dev.dispatch.engine.store.sql.StoreException;
+import dev.dispatch.engine.store.sql.pool.ApplicationDatabase;
 import java.util.function.LongSupplier;
 import javax.sql.DataSource;
 

@@ -10,11 +10,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.ShardCheckpoint;
-import dev.dispatch.engine.sql.Database;
-import dev.dispatch.engine.sql.StatementPipeline;
-import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.save.ShardCheckpoint;
+import dev.dispatch.engine.store.sql.Database;
+import dev.dispatch.engine.store.sql.StatementPipeline;
+import dev.dispatch.engine.store.sql.StoreException;
 import dev.dispatch.engine.store.tables.FencedTable.Committed;
 import dev.dispatch.engine.store.tables.FencedTable.Outcome;
 import dev.dispatch.engine.store.tables.FencedTable.StaleEpoch;

@@ -2,8 +2,8 @@ package dev.dispatch.engine.store.tables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.metrics.Meters;
-import dev.dispatch.engine.metrics.TaskFailures;
+import dev.dispatch.engine.background.Meters;
+import dev.dispatch.engine.background.TaskFailures;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.settings.DispatchProperties;

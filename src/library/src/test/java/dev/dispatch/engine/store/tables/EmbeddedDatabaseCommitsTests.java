@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.sql.pool.ConnectionPool;
 import dev.dispatch.engine.store.WorkerStore;
+import dev.dispatch.engine.store.sql.pool.ConnectionPool;
 import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.testing.PostgresqlServer;

@@ -2,7 +2,7 @@ package dev.dispatch.engine.store.tables;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.store.sql.StoreException;
 import dev.dispatch.engine.store.tables.KindTable.Declaration;
 import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.testing.DatabaseSource;

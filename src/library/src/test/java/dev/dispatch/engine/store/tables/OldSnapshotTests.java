@@ -6,13 +6,13 @@ import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.doThrow;
 import static org.mockito.Mockito.spy;
 
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.sql.Database;
-import dev.dispatch.engine.sql.StoreException;
-import dev.dispatch.engine.sql.pool.ApplicationDatabase;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.worker.OutboxRow;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.writer.OutboxInserter;
+import dev.dispatch.engine.store.sql.Database;
+import dev.dispatch.engine.store.sql.StoreException;
+import dev.dispatch.engine.store.sql.pool.ApplicationDatabase;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.testing.Nightly;
 import dev.dispatch.testing.PostgresqlServer;

@@ -1,10 +1,10 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.metrics.Meters;
-import dev.dispatch.engine.metrics.TaskFailures;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.sql.pool.ApplicationDatabase;
+import dev.dispatch.engine.background.Meters;
+import dev.dispatch.engine.background.TaskFailures;
+import dev.dispatch.engine.shard.common.ShardId;
 import dev.dispatch.engine.store.WorkerStore;
+import dev.dispatch.engine.store.sql.pool.ApplicationDatabase;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.testing.PostgresqlServer;

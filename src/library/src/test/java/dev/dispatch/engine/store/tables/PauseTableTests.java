@@ -2,8 +2,8 @@ package dev.dispatch.engine.store.tables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.cluster.KindPause;
-import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.cluster.shards.KindPause;
+import dev.dispatch.engine.store.sql.Database;
 import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.testing.DatabaseSource;
 import java.nio.file.Path;

@@ -2,13 +2,13 @@ package dev.dispatch.engine.store.tables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
-import dev.dispatch.engine.sql.pool.ApplicationDatabase;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.mailbox.UsedKey;
+import dev.dispatch.engine.shard.worker.OutboxRow;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import dev.dispatch.engine.store.outbox.writer.CallerContext;
 import dev.dispatch.engine.store.outbox.writer.OutboxInserter;
+import dev.dispatch.engine.store.sql.pool.ApplicationDatabase;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
 import java.io.IOException;

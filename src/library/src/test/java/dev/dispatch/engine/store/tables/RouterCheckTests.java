@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verifyNoInteractions;
 
-import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.query.Paging;
-import dev.dispatch.engine.model.query.Selection;
-import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.shard.mailbox.UsedKey;
+import dev.dispatch.engine.shard.query.Paging;
+import dev.dispatch.engine.shard.query.Selection;
 import dev.dispatch.engine.store.WorkerStore;
+import dev.dispatch.engine.store.sql.Database;
 import dev.dispatch.fixtures.TenantRouter;
 import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.testing.DatabaseSource;

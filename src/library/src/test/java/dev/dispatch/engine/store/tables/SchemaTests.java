@@ -2,9 +2,9 @@ package dev.dispatch.engine.store.tables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.sql.Dialect;
-import dev.dispatch.engine.sql.dialect.Dialects;
-import dev.dispatch.engine.sql.pool.ApplicationDatabase;
+import dev.dispatch.engine.store.sql.Dialect;
+import dev.dispatch.engine.store.sql.dialect.Dialects;
+import dev.dispatch.engine.store.sql.pool.ApplicationDatabase;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.PostgresqlServer;
 import java.nio.file.Path;

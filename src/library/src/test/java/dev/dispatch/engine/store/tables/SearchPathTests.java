@@ -7,11 +7,11 @@ import static dev.dispatch.fixtures.TestDatabase.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.sql.TableNames;
+import dev.dispatch.engine.shard.worker.OutboxRow;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.outbox.writer.CallerContext;
 import dev.dispatch.engine.store.outbox.writer.OutboxInserter;
+import dev.dispatch.engine.store.sql.TableNames;
 import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.testing.DatabaseSource;

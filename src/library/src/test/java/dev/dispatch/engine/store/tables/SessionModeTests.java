@@ -3,8 +3,8 @@ package dev.dispatch.engine.store.tables;
 import static dev.dispatch.engine.store.tables.OpenStores.SITES;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
+import dev.dispatch.engine.shard.mailbox.UsedKey;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
 import java.io.IOException;

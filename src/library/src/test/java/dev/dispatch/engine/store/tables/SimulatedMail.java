@@ -1,10 +1,10 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.model.mailbox.Envelope;
-import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.ShardCheckpoint;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.mailbox.Envelope;
+import dev.dispatch.engine.shard.mailbox.Message;
+import dev.dispatch.engine.shard.mailbox.UsedKey;
+import dev.dispatch.engine.shard.save.ShardCheckpoint;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,18 +1,18 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.model.Shard;
-import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.ShardVersion;
-import dev.dispatch.engine.model.value.WorkerId;
-import dev.dispatch.engine.model.value.WorkerSnapshot;
-import dev.dispatch.engine.sql.Database;
-import dev.dispatch.engine.sql.dialect.Dialects;
-import dev.dispatch.engine.sql.session.WaitListener;
+import dev.dispatch.engine.shard.Shard;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.common.ShardVersion;
+import dev.dispatch.engine.shard.common.WorkerId;
+import dev.dispatch.engine.shard.save.OutboxReceipt;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import dev.dispatch.engine.store.outbox.OutboxPage;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.PendingRow;
 import dev.dispatch.engine.store.outbox.WorkerBackoff;
+import dev.dispatch.engine.store.sql.Database;
+import dev.dispatch.engine.store.sql.dialect.Dialects;
+import dev.dispatch.engine.store.sql.session.WaitListener;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package dev.dispatch.engine.store.tables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.sql.Upsert;
-import dev.dispatch.engine.sql.pool.ApplicationDatabase;
+import dev.dispatch.engine.store.sql.Upsert;
+import dev.dispatch.engine.store.sql.pool.ApplicationDatabase;
 import dev.dispatch.fixtures.TestDatabase;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.sql.StoreException;
-import dev.dispatch.engine.sql.pool.ConnectionPool;
+import dev.dispatch.engine.store.sql.StoreException;
+import dev.dispatch.engine.store.sql.pool.ConnectionPool;
 import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;

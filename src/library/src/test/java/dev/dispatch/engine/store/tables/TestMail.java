@@ -1,16 +1,16 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.model.mailbox.Envelope;
-import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.mailbox.RemovedMessage;
-import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.FollowUp;
-import dev.dispatch.engine.model.value.NewWorker;
-import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.ShardCheckpoint;
-import dev.dispatch.engine.model.value.ShardVersion;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.common.ShardVersion;
+import dev.dispatch.engine.shard.mailbox.Envelope;
+import dev.dispatch.engine.shard.mailbox.Message;
+import dev.dispatch.engine.shard.mailbox.RemovedMessage;
+import dev.dispatch.engine.shard.mailbox.UsedKey;
+import dev.dispatch.engine.shard.save.ShardCheckpoint;
+import dev.dispatch.engine.shard.worker.Deadline;
+import dev.dispatch.engine.shard.worker.FollowUp;
+import dev.dispatch.engine.shard.worker.NewWorker;
+import dev.dispatch.engine.shard.worker.OutboxRow;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package dev.dispatch.engine.turn.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.value.Deadline;
+import dev.dispatch.engine.shard.worker.Deadline;
 import dev.dispatch.simulation.VirtualTime;
 import java.util.HashSet;
 import java.util.Set;

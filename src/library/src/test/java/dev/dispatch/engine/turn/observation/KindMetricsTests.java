@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import dev.dispatch.engine.metrics.Meters;
-import dev.dispatch.engine.model.value.ShardCount;
-import dev.dispatch.engine.model.value.TurnResult;
+import dev.dispatch.engine.background.Meters;
+import dev.dispatch.engine.shard.history.ShardCount;
+import dev.dispatch.engine.shard.worker.TurnResult;
 import dev.dispatch.engine.turn.observation.KindMetrics.SharedScan;
 import java.util.ArrayList;
 import java.util.List;

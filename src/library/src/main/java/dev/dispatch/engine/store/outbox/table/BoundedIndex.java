@@ -1,9 +1,9 @@
 package dev.dispatch.engine.store.outbox.table;
 
-import dev.dispatch.engine.model.value.WorkerId;
-import dev.dispatch.engine.sql.dialect.Dialects;
+import dev.dispatch.engine.shard.common.WorkerId;
 import dev.dispatch.engine.store.outbox.PendingRow;
 import dev.dispatch.engine.store.outbox.table.DeadRowScanner.LiveRows;
+import dev.dispatch.engine.store.sql.dialect.Dialects;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableSet;

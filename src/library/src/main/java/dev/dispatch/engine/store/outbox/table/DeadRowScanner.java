@@ -1,10 +1,10 @@
 package dev.dispatch.engine.store.outbox.table;
 
-import dev.dispatch.engine.sql.Database;
-import dev.dispatch.engine.sql.StoreException;
-import dev.dispatch.engine.sql.dialect.Dialects;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.table.OutboxIndex.Position;
+import dev.dispatch.engine.store.sql.Database;
+import dev.dispatch.engine.store.sql.StoreException;
+import dev.dispatch.engine.store.sql.dialect.Dialects;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.outbox.table;
 
-import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.shard.common.WorkerId;
 import dev.dispatch.engine.store.outbox.table.OutboxIndex.LastRows;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package dev.dispatch.engine.store.outbox.table;
 
-import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.NewWorker;
-import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.sql.Upsert;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.mailbox.Message;
+import dev.dispatch.engine.shard.save.OutboxReceipt;
+import dev.dispatch.engine.shard.worker.Deadline;
+import dev.dispatch.engine.shard.worker.NewWorker;
+import dev.dispatch.engine.shard.worker.OutboxRow;
 import dev.dispatch.engine.store.outbox.PendingRow;
+import dev.dispatch.engine.store.sql.Upsert;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -1,12 +1,12 @@
 package dev.dispatch.engine.store.outbox.table;
 
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.WorkerId;
-import dev.dispatch.engine.sql.Dialect;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.common.WorkerId;
+import dev.dispatch.engine.shard.worker.OutboxRow;
 import dev.dispatch.engine.store.outbox.OutboxPage;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.PendingRow;
+import dev.dispatch.engine.store.sql.Dialect;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;

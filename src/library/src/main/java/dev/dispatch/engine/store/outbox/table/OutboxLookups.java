@@ -1,8 +1,8 @@
 package dev.dispatch.engine.store.outbox.table;
 
-import dev.dispatch.engine.model.mailbox.StoredOutbox;
-import dev.dispatch.engine.sql.Database;
-import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.shard.mailbox.StoredOutbox;
+import dev.dispatch.engine.store.sql.Database;
+import dev.dispatch.engine.store.sql.StoreException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

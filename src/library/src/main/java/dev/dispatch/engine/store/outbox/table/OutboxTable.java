@@ -1,14 +1,14 @@
 package dev.dispatch.engine.store.outbox.table;
 
-import dev.dispatch.engine.model.roster.OutboxReceipt;
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.sql.Database;
-import dev.dispatch.engine.sql.Dialect;
-import dev.dispatch.engine.sql.StatementPipeline;
-import dev.dispatch.engine.sql.dialect.Dialects;
-import dev.dispatch.engine.sql.dialect.PostgresqlDialect;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.save.OutboxReceipt;
+import dev.dispatch.engine.shard.worker.OutboxRow;
 import dev.dispatch.engine.store.outbox.table.DeadRowScanner.LiveRows;
+import dev.dispatch.engine.store.sql.Database;
+import dev.dispatch.engine.store.sql.Dialect;
+import dev.dispatch.engine.store.sql.StatementPipeline;
+import dev.dispatch.engine.store.sql.dialect.Dialects;
+import dev.dispatch.engine.store.sql.dialect.PostgresqlDialect;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

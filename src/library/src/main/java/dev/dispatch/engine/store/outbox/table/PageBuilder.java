@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.outbox.table;
 
-import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.shard.common.WorkerId;
 import dev.dispatch.engine.store.outbox.OutboxPage;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.PendingRow;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store.outbox.writer;
 
-import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.shard.common.WorkerId;
+import dev.dispatch.engine.shard.worker.OutboxRow;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

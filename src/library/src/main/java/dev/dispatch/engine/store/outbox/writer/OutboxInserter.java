@@ -1,15 +1,15 @@
 package dev.dispatch.engine.store.outbox.writer;
 
-import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.sql.Database;
-import dev.dispatch.engine.sql.StoreException;
-import dev.dispatch.engine.sql.dialect.Dialects;
-import dev.dispatch.engine.sql.pool.EmbeddedDatabaseCheck;
-import dev.dispatch.engine.sql.pool.Route;
-import dev.dispatch.engine.sql.session.StoreJdbcTemplate;
-import dev.dispatch.engine.sql.session.WaitListener;
+import dev.dispatch.engine.shard.worker.OutboxRow;
 import dev.dispatch.engine.store.outbox.table.OutboxColumns;
 import dev.dispatch.engine.store.outbox.table.OutboxTable;
+import dev.dispatch.engine.store.sql.Database;
+import dev.dispatch.engine.store.sql.StoreException;
+import dev.dispatch.engine.store.sql.dialect.Dialects;
+import dev.dispatch.engine.store.sql.pool.EmbeddedDatabaseCheck;
+import dev.dispatch.engine.store.sql.pool.Route;
+import dev.dispatch.engine.store.sql.session.StoreJdbcTemplate;
+import dev.dispatch.engine.store.sql.session.WaitListener;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.store.outbox.writer;
 
-import dev.dispatch.engine.cluster.Shards;
-import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.cluster.shards.Shards;
+import dev.dispatch.engine.shard.common.WorkerId;
+import dev.dispatch.engine.shard.worker.OutboxRow;
 import dev.dispatch.engine.store.outbox.RelayNotifier;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.outbox.writer;
 
-import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.store.sql.StoreException;
 import java.sql.Connection;
 import java.util.List;
 import org.slf4j.Logger;

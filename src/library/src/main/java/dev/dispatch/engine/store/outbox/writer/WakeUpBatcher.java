@@ -1,8 +1,8 @@
 package dev.dispatch.engine.store.outbox.writer;
 
-import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.background.Alarm;
+import dev.dispatch.engine.shard.common.WorkerId;
 import dev.dispatch.engine.store.outbox.RelayNotifier;
-import dev.dispatch.engine.time.Alarm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

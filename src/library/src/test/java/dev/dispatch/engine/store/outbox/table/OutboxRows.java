@@ -1,9 +1,9 @@
 package dev.dispatch.engine.store.outbox.table;
 
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.shard.common.ShardId;
 import dev.dispatch.engine.store.outbox.PendingRow;
 import dev.dispatch.engine.store.outbox.WorkerBackoff;
+import dev.dispatch.engine.store.sql.Database;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;

@@ -6,10 +6,10 @@ import static org.mockito.Mockito.inOrder;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verifyNoInteractions;
 
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.Deadline;
-import dev.dispatch.engine.model.value.NewWorker;
-import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.worker.Deadline;
+import dev.dispatch.engine.shard.worker.NewWorker;
+import dev.dispatch.engine.shard.worker.OutboxRow;
 import org.junit.jupiter.api.Test;
 import org.mockito.InOrder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;

@@ -5,8 +5,8 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.model.roster.ShardId;
-import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.shard.common.ShardId;
+import dev.dispatch.engine.shard.common.WorkerId;
 import dev.dispatch.engine.store.outbox.RelayNotifier;
 import java.util.List;
 import java.util.Queue;

@@ -1,5 +1,0 @@
-/** Implements {@code Workers}, and carries its calls to the shards; begin with {@code KindWorkers}. */
-@NullMarked
-package dev.dispatch.engine.call;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Implements {@code Workers.watch}. {@link Watches} has the listeners, and {@link WatchPoller} reads their workers. */
-@NullMarked
-package dev.dispatch.engine.call.watch;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,102 @@
+package dev.dispatch.engine.client.beans;
+
+import dev.dispatch.engine.store.outbox.writer.CurrentTransaction;
+import dev.dispatch.engine.turn.CurrentTurn;
+import dev.dispatch.worker.GiveUpHandler;
+import dev.dispatch.worker.Worker;
+import dev.dispatch.worker.Workers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.aopalliance.aop.Advice;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopInfrastructureBean;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
+import org.springframework.beans.factory.aot.BeanRegistrationAotProcessor;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+
+/**
+ * Undoes {@code finish}, {@code next} and {@code afterTurn} of a try that fails inside the proxy of a worker or a job.
+ * Advice such as {@code @Retryable} catches that failure, so the engine sees only one attempt, which succeeds. The next
+ * try also gets new copies of the state and the message. The transaction of a failed try {@linkplain FailedTurnRollback
+ * rolls back}.
+ */
+public final class TurnRollbackInterceptor implements BeanPostProcessor, AopInfrastructureBean {
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    private final Map<String, List<String>> jobMethodsByBean;
+
+    public TurnRollbackInterceptor(Map<String, List<String>> jobMethodsByBean) {
+        this.jobMethodsByBean = jobMethodsByBean;
+    }
+
+    /** Adds this processor without an order, so it runs after the processors that create proxies. */
+    static void register(BeanDefinitionRegistry registry, Map<String, List<String>> jobMethodsByBean) {
+        RootBeanDefinition definition = new RootBeanDefinition(
+                TurnRollbackInterceptor.class, () -> new TurnRollbackInterceptor(jobMethodsByBean));
+        // Ahead-of-time processing cannot generate code for a supplier
+        definition.setAttribute(BeanRegistrationAotProcessor.IGNORE_REGISTRATION_ATTRIBUTE, true);
+        registry.registerBeanDefinition("dispatchTurnSavepoints", definition);
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        List<String> methods = new ArrayList<>(jobMethodsByBean.getOrDefault(name, List.of()));
+        if (bean instanceof Worker<?>) {
+            methods.addAll(List.of("turn", "receive"));
+        }
+        if (bean instanceof GiveUpHandler<?>) {
+            methods.add("giveUp");
+        }
+        Object layer = bean;
+        while (!methods.isEmpty() && layer instanceof Advised proxy) {
+            addSavepoints(proxy, name, methods);
+            layer = AopProxyUtils.getSingletonTarget(proxy);
+        }
+        return bean;
+    }
+
+    private static void addSavepoints(Advised proxy, String bean, List<String> methods) {
+        if (proxy.isFrozen()) {
+            log.warn(
+                    "The proxy of {} is frozen; a turn that throws a checked exception still commits its transaction, and if the proxy retries a turn, finish(), next() and afterTurn() of the failed try still count",
+                    bean);
+            return;
+        }
+        // Any advice may fail, as a commit does, and any advice may catch the failure
+        for (int position = proxy.getAdvisorCount(); position > 0; position--) {
+            proxy.addAdvisor(position, savepoint(methods, proxy.getAdvisors()[position - 1].getAdvice()));
+        }
+    }
+
+    private static Advisor savepoint(List<String> methods, Advice outer) {
+        var advisor = new NameMatchMethodPointcutAdvisor((MethodInterceptor) call -> proceed(call, outer));
+        advisor.setMappedNames(methods.toArray(String[]::new));
+        return advisor;
+    }
+
+    private static @Nullable Object proceed(MethodInvocation call, Advice outer) throws Throwable {
+        Runnable rollback = CurrentTurn.beginTry(call.getArguments());
+        if (rollback == null) {
+            return call.proceed();
+        }
+        try {
+            return call.proceed();
+        } catch (Throwable failure) {
+            rollback.run();
+            if (CurrentTransaction.IS_SUPPORTED) {
+                FailedTurnRollback.mark(outer, call, failure);
+            }
+            throw failure;
+        }
+    }
+}

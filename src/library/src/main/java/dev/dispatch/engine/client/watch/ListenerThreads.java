@@ -1,0 +1,114 @@
+package dev.dispatch.engine.client.watch;
+
+import dev.dispatch.worker.Workers;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Queue;
+import java.util.SequencedMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the listeners of one kind on virtual threads, in the order of their arrival. Thread-safe.
+ *
+ * <p>Only 16 calls run at once, so that the listeners leave connections and other services to the application. A call
+ * that has run for a second is <em>stalled</em>, for example by a viewer that has stopped reading. It no longer counts
+ * among the 16, so that it does not block the other listeners. At most 256 calls run in all.
+ */
+final class ListenerThreads implements Executor {
+    static final long CHECK_MILLIS = 100;
+
+    private static final int MAX_RECENT_CALLS = 16;
+    private static final int MAX_CALLS = 256;
+    private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long WARNING_PERIOD_NANOS = TimeUnit.MINUTES.toNanos(10);
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    private final String kind;
+    private final ThreadFactory threads;
+    private final Executor nextCheck;
+    private final LongSupplier nanos;
+    private final Queue<Runnable> waiting = new ArrayDeque<>();
+
+    /** When each running call began, the oldest first. */
+    private final SequencedMap<Thread, Long> running = new LinkedHashMap<>();
+
+    private boolean isCheckPlanned;
+    private long nextWarningAt;
+
+    /** {@code nextCheck} runs a task after {@link #CHECK_MILLIS}. */
+    ListenerThreads(String kind, ThreadFactory threads, Executor nextCheck, LongSupplier nanos) {
+        this.kind = kind;
+        this.threads = threads;
+        this.nextCheck = nextCheck;
+        this.nanos = nanos;
+        this.nextWarningAt = nanos.getAsLong();
+    }
+
+    @Override
+    public synchronized void execute(Runnable listener) {
+        waiting.add(listener);
+        startWaiting();
+    }
+
+    private void startWaiting() {
+        while (!waiting.isEmpty() && running.size() < MAX_CALLS && running.size() - stalled() < MAX_RECENT_CALLS) {
+            Runnable listener = waiting.remove();
+            Thread thread = threads.newThread(() -> run(listener));
+            running.put(thread, nanos.getAsLong());
+            thread.start();
+        }
+        if (!running.isEmpty() && !isCheckPlanned) {
+            isCheckPlanned = true;
+            nextCheck.execute(this::check);
+        }
+    }
+
+    private void run(Runnable listener) {
+        try {
+            listener.run();
+        } finally {
+            end();
+        }
+    }
+
+    private synchronized void end() {
+        running.remove(Thread.currentThread());
+        startWaiting();
+    }
+
+    private synchronized void check() {
+        isCheckPlanned = false;
+        startWaiting();
+        if (stalled() >= MAX_RECENT_CALLS) {
+            warn();
+        }
+    }
+
+    private long stalled() {
+        long now = nanos.getAsLong();
+        return running.values().stream()
+                .filter(began -> now - began >= STALL_NANOS)
+                .count();
+    }
+
+    private void warn() {
+        long now = nanos.getAsLong();
+        if (now - nextWarningAt < 0) {
+            return;
+        }
+        nextWarningAt = now + WARNING_PERIOD_NANOS;
+        Exception place = new Exception("One of the listeners is here");
+        place.setStackTrace(running.firstEntry().getKey().getStackTrace());
+        log.warn(
+                "Watch listeners of {} are stalled, for example by viewers that have stopped reading; running the"
+                        + " others beside them, up to {} in all",
+                kind,
+                MAX_CALLS,
+                place);
+    }
+}

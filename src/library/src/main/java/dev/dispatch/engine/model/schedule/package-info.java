@@ -1,5 +1,0 @@
-/** Works out when turns are due. Pure functions of times in epoch milliseconds. */
-@NullMarked
-package dev.dispatch.engine.model.schedule;
-
-import org.jspecify.annotations.NullMarked;

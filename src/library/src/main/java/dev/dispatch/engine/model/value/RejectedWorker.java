@@ -1,4 +1,0 @@
-package dev.dispatch.engine.model.value;
-
-/** The database refuses the row of a worker, such as because of a constraint or a trigger. */
-public record RejectedWorker(String name, String reason) {}

@@ -1,0 +1,54 @@
+package dev.dispatch.engine.shard;
+
+import dev.dispatch.engine.shard.memory.Tombstones;
+import dev.dispatch.engine.shard.storeless.MailSnapshot;
+import dev.dispatch.engine.shard.worker.WorkerEntry;
+import dev.dispatch.engine.shard.worker.WorkerEntry.Attempt;
+import dev.dispatch.engine.shard.worker.WorkerSnapshot;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of all parts of a {@link Shard}, as it is sent to a new replica. A map travels as two arrays, first its
+ * keys and then its values.
+ *
+ * @param names one for each slot, like the next four components
+ * @param commandsAt when each command was executed, in the time of the cluster
+ * @param deferred the bits of {@link EntryColumns#deferred}
+ * @param saves null without a store
+ */
+@SuppressWarnings("ArrayRecordComponent") // sent, never compared
+public record ShardSnapshot(
+        String[] names,
+        int[] turns,
+        long[] nextTurnAt,
+        long[] enlistedAt,
+        WorkerEntry[] entries,
+        Tombstones.Columns tombstones,
+        List<UUID> commands,
+        long[] commandsAt,
+        int[] answers,
+        long[] deferred,
+        SaveLog.@Nullable Snapshot saves,
+        boolean isInMinority,
+        long clockOffset,
+        long latestTime,
+        long recordsUntil,
+        long recoveredAt,
+        String[] tracedNames,
+        String[] traces,
+        String[] orphanNames,
+        Attempt[] orphans,
+        List<UUID> stopping,
+        boolean isMerged,
+        long lastPositionAtCrash,
+        Set<String> blockedByCalls,
+        long lastHandOutAt,
+        UUID recordedOwner,
+        UUID[] processes,
+        long[] latestTokens,
+        List<WorkerSnapshot> recentlyEnded,
+        int[] activity,
+        MailSnapshot mail) {}

@@ -1,0 +1,11 @@
+package dev.dispatch.engine.shard.save;
+
+/** Why no instance has a shard in memory. It decides how a load ends the attempts that the store has as running. */
+public enum LoadCause {
+    /** No instance is known to be lost. The attempts are forgotten. */
+    START,
+    /** The instances were killed after they had begun a graceful stop. The attempts are lost, but not to blame. */
+    KILL_DURING_STOP,
+    /** An instance may have crashed. That counts against each attempt; see {@code WorkerLifecycle.crash}. */
+    CRASH
+}

@@ -1,0 +1,36 @@
+package dev.dispatch.engine.shard.schedule;
+
+import dev.dispatch.engine.shard.worker.Deadline;
+import dev.dispatch.engine.shard.worker.ScheduleType;
+
+/** No scheduled turns. The worker takes a turn only on request. */
+public final class Never extends Timing {
+    public Never() {
+        super(ScheduleType.NEVER, 0);
+    }
+
+    @Override
+    public String describe() {
+        return "Only on request";
+    }
+
+    @Override
+    long first(long now, double spread) {
+        return Deadline.NEVER;
+    }
+
+    @Override
+    long next(long dueAt, long now) {
+        return Deadline.NEVER;
+    }
+
+    @Override
+    long nextAfterUpdate(long dueAt, long lastDueAt, long now) {
+        return Deadline.NEVER;
+    }
+
+    @Override
+    long nextAfterDeploy(long dueAt, long lastDueAt, long now, double spread) {
+        return Deadline.NEVER;
+    }
+}

@@ -1,0 +1,43 @@
+package dev.dispatch.engine.spring.lifecycle;
+
+import dev.dispatch.worker.Workers;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs at an interval what a slow start waits for. Thread-safe. */
+public final class StartupLog {
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    private final Duration interval;
+    private volatile Supplier<String> awaited = () -> "the store to open";
+
+    public StartupLog(Duration interval) {
+        this.interval = interval;
+    }
+
+    /** Runs the steps on this thread. Another thread logs, because they can block in a driver or in Hazelcast. */
+    public void during(Runnable steps) {
+        ScheduledExecutorService timer =
+                Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "dispatch-start-log"));
+        try {
+            var _ = timer.scheduleWithFixedDelay(
+                    () -> log.info("The start is waiting for {}", awaited.get()),
+                    interval.toMillis(),
+                    interval.toMillis(),
+                    TimeUnit.MILLISECONDS);
+            steps.run();
+        } finally {
+            timer.shutdown();
+        }
+    }
+
+    /** Names what the next step waits for. The supplier must not block. */
+    public void waitsFor(Supplier<String> next) {
+        awaited = next;
+    }
+}

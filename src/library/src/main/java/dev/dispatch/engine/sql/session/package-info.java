@@ -1,8 +1,0 @@
-/**
- * Watches the statements on one connection: their timeouts, their plans, and the waits for the database. Begin with
- * {@link StoreJdbcTemplate}.
- */
-@NullMarked
-package dev.dispatch.engine.sql.session;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,162 @@
+package dev.dispatch.engine.client.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.dispatch.testing.LoggedWarnings;
+import dev.dispatch.worker.Workers;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.util.StringUtils;
+
+/** Real threads, but the test moves the clock and runs each check. */
+@ExtendWith(OutputCaptureExtension.class)
+class ListenerThreadsTests {
+    private static final String WARNING = "Watch listeners of lots are stalled";
+
+    @RegisterExtension
+    final LoggedWarnings warnings = new LoggedWarnings(Workers.class);
+
+    private final Queue<Thread> created = new ConcurrentLinkedQueue<>();
+    private final Queue<Runnable> checks = new ConcurrentLinkedQueue<>();
+    private final AtomicLong nanos = new AtomicLong();
+    private final ListenerThreads threads = new ListenerThreads("lots", this::newThread, checks::add, nanos::get);
+    private final CompletableFuture<Boolean> end = new CompletableFuture<>();
+
+    @AfterEach
+    void stop() {
+        end.complete(true);
+    }
+
+    private Thread newThread(Runnable task) {
+        Thread thread = Thread.ofVirtual().unstarted(task);
+        created.add(thread);
+        return thread;
+    }
+
+    private void add(int count, Runnable listener) {
+        for (int number = 0; number < count; number++) {
+            threads.execute(listener);
+        }
+    }
+
+    private void pass(Duration time) {
+        nanos.addAndGet(time.toNanos());
+        Runnable check = checks.poll();
+        if (check != null) {
+            check.run();
+        }
+    }
+
+    private void passSeconds(int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            pass(Duration.ofSeconds(1));
+        }
+    }
+
+    /** Waits until so many calls have begun in all, and so many of them are still running. */
+    private void awaitCalls(int begun, int running) {
+        await().until(() -> created.size() == begun
+                && created.stream().filter(Thread::isAlive).count() == running);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"15, 0, 0", "16, 1, 1", "17, 1, 1", "200, 12, 1", "255, 15, 1"})
+    void listenerWaitsASecondForEach16StalledOnes(int stalled, int seconds, int lines, CapturedOutput log) {
+        CompletableFuture<Boolean> other = new CompletableFuture<>();
+        add(stalled, end::join);
+        add(1, () -> other.complete(true));
+
+        passSeconds(seconds);
+
+        await().until(other::isDone);
+        assertThat(StringUtils.countOccurrencesOf(log.toString(), WARNING)).isEqualTo(lines);
+    }
+
+    @Test
+    void listenersThatTakeLessThanASecondRun16AtATime(CapturedOutput log) {
+        CompletableFuture<Boolean> answer = new CompletableFuture<>();
+        add(16, answer::join);
+        add(1_000, end::join);
+
+        pass(Duration.ofMillis(999));
+        assertThat(created).hasSize(16);
+        answer.complete(true);
+        awaitCalls(32, 16);
+        pass(Duration.ofMillis(999));
+
+        assertThat(created).hasSize(32);
+        assertThat(log).doesNotContain(WARNING);
+    }
+
+    @Test
+    void listenersBesideStalledOnesRun16AtATime() {
+        add(200, end::join);
+        passSeconds(13);
+
+        add(1_000, end::join);
+
+        assertThat(created).hasSize(216);
+    }
+
+    @Test
+    void slowListenersThatReturnLeaveNoExtraRoom() {
+        CompletableFuture<Boolean> answer = new CompletableFuture<>();
+        add(16, answer::join);
+        add(1_000, end::join);
+        passSeconds(1);
+
+        answer.complete(true);
+
+        awaitCalls(32, 16);
+    }
+
+    @Test
+    void atMost256ListenersRunAndTheRestFollowWhenTheyReturn() {
+        add(1_000, end::join);
+
+        passSeconds(60);
+        assertThat(created).hasSize(256);
+
+        end.complete(true);
+        awaitCalls(1_000, 0);
+        passSeconds(1);
+        assertThat(checks).isEmpty();
+    }
+
+    @Test
+    void listenersThatStallAMomentApartCauseTheWarning(CapturedOutput log) {
+        add(1, end::join);
+        pass(Duration.ofMillis(500));
+        add(16, end::join);
+        pass(Duration.ofMillis(500));
+        assertThat(log).doesNotContain(WARNING);
+
+        pass(Duration.ofMillis(500));
+
+        assertThat(log).containsOnlyOnce(WARNING);
+    }
+
+    @Test
+    void warningRepeatsAfterTenMinutes(CapturedOutput log) {
+        add(16, end::join);
+        passSeconds(1);
+        pass(Duration.ofMinutes(9));
+        assertThat(log).containsOnlyOnce(WARNING);
+
+        pass(Duration.ofMinutes(1));
+
+        assertThat(StringUtils.countOccurrencesOf(log.toString(), WARNING)).isEqualTo(2);
+    }
+}
