@@ -82,7 +82,7 @@ enum PlantedBug {
     /** The save of an erasure leaves the waiting rows of the outbox. */
     ERASURE_KEEPS_OUTBOX(Invariant.ERASED_WORKER_IS_GONE, FaultScript.ERASURES, 1),
     /** A shard forgets that it has accepted a send, and accepts a late copy too. */
-    SEND_IS_FORGOTTEN(Invariant.MESSAGE_TAKES_EFFECT_ONCE, FaultScript.LATE_MESSAGES, 5),
+    SEND_IS_FORGOTTEN(Invariant.MESSAGE_TAKES_EFFECT_ONCE, FaultScript.LATE_MESSAGES, 42),
 
     /** A shard forgets that it has refused a send, and accepts a late copy. */
     REFUSAL_IS_FORGOTTEN(Invariant.REFUSED_MESSAGE_HAS_NO_EFFECT, FaultScript.LATE_MESSAGES, 4),

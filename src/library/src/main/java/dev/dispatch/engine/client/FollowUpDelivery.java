@@ -158,7 +158,7 @@ public record FollowUpDelivery(Function<String, @Nullable KindConnection<?>> kin
 
     /** Returns how many follow-ups the target has confirmed. */
     private int apply(Batch batch) {
-        OutboxRow first = batch.followUps().get(0).row();
+        OutboxRow first = batch.followUps().getFirst().row();
         KindConnection<?> client = kinds.apply(first.shard().kind());
         if (client == null) {
             return 0;

@@ -291,10 +291,10 @@ public class Drain {
         List<Member> dataMembers = dataMembers();
         if (dataMembers.size() == 1
                 && instances
-                        .status(dataMembers.get(0).getUuid())
+                        .status(dataMembers.getFirst().getUuid())
                         .filter(status -> status.state() == State.DRAINING)
                         .isPresent()) {
-            MemberPromotion.cancelDemotion(hazelcast, dataMembers.get(0));
+            MemberPromotion.cancelDemotion(hazelcast, dataMembers.getFirst());
         }
     }
 

@@ -104,7 +104,7 @@ record MailClient(
         return new DeadLetters(
                 ids.isEmpty() ? List.of() : fetch(selection.withIds(ids)),
                 parts.stream().mapToLong(Latest::total).sum(),
-                keys.isEmpty() ? 0 : keys.get(0).deadSince());
+                keys.isEmpty() ? 0 : keys.getFirst().deadSince());
     }
 
     private List<Envelope> fetch(MessageSelection selection) {

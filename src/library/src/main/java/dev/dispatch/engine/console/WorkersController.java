@@ -76,7 +76,7 @@ record WorkersController(
                 .or(() -> ended.equals("true") ? kind.lastEnd(name) : Optional.empty())
                 .orElseThrow(() -> KindLookup.noWorker(name));
         WorkerResource summary =
-                worker.isAlive() ? resources(kind, List.of(worker)).get(0) : WorkerResource.ofEnded(worker);
+                worker.isAlive() ? resources(kind, List.of(worker)).getFirst() : WorkerResource.ofEnded(worker);
         return Http.json(WorkerDetails.of(summary, worker, kind, instances.get(), traceUrl));
     }
 

@@ -118,7 +118,7 @@ public final class WrittenProperties {
                     ? "the JSON of %s has no fields".formatted(owner)
                     : "the stored fields of %s are %s".formatted(owner, known);
         });
-        BeanProperty first = named.get(0);
+        BeanProperty first = named.getFirst();
         for (BeanProperty each : named) {
             Assert.isTrue(
                     each.getAnnotation(JsonFormat.class) == null && each.getAnnotation(JsonSerialize.class) == null,

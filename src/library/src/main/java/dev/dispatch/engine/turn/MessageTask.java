@@ -129,7 +129,7 @@ final class MessageTask<S> implements TurnTask<S> {
 
     /** Nothing counts postponements, so the delay grows with the age of the message. */
     private Ending postpone(String reason, long maxMillis, long now) {
-        long delay = Math.max(MIN_POSTPONEMENT_MILLIS, Math.min((now - message.sentAt()) / 2, maxMillis));
+        long delay = Math.clamp((now - message.sentAt()) / 2, MIN_POSTPONEMENT_MILLIS, maxMillis);
         return new Ending(Outcome.POSTPONED, entry, now + delay, CauseChain.line(reason));
     }
 

@@ -48,6 +48,6 @@ final class OutboxCheck {
 
     /** Backs off, because most rows are about to be deleted. A message that arrives ends the delay. */
     long retryAt(long now) {
-        return now + Math.max(MIN_DELAY_MILLIS, Math.min(MAX_DELAY_MILLIS, now - deadline));
+        return now + Math.clamp(now - deadline, MIN_DELAY_MILLIS, MAX_DELAY_MILLIS);
     }
 }

@@ -340,7 +340,7 @@ final class ShardLink {
     }
 
     private void adaptTimeout(long now) {
-        timeoutMillis = Math.max(MIN_TIMEOUT_MILLIS, Math.min(2 * (now - sentAt()), MAX_TIMEOUT_MILLIS));
+        timeoutMillis = Math.clamp(2 * (now - sentAt()), MIN_TIMEOUT_MILLIS, MAX_TIMEOUT_MILLIS);
     }
 
     private long sentAt() {

@@ -428,7 +428,7 @@ public final class TurnLoop<S> {
             return capacity;
         }
         if (capacity == 0 && mayCallExceedCapacity()) {
-            fetch(called.get(0), 1, true, now);
+            fetch(called.getFirst(), 1, true, now);
         }
         int left = capacity;
         for (ShardLink link : called) {

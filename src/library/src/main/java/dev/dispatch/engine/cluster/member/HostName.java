@@ -21,7 +21,7 @@ public final class HostName {
         Path linux = Path.of("/proc/sys/kernel/hostname");
         try {
             return Files.isReadable(linux)
-                    ? Files.readAllLines(linux).get(0)
+                    ? Files.readAllLines(linux).getFirst()
                     : InetAddress.getLocalHost().getHostName();
         } catch (IOException e) {
             log.debug("The name of this host is unknown", e);

@@ -65,7 +65,7 @@ public sealed interface FollowUpCommand extends ShardCommand<Integer> {
             FollowUps queue = mail.followUps();
             return new Batches(
                     queue.firstOfEachTarget(Batch.MAX_SIZE)
-                            .map(first -> Batch.startOf(first, queue.ignoresLimit(first.get(0))))
+                            .map(first -> Batch.startOf(first, queue.ignoresLimit(first.getFirst())))
                             .toList(),
                     mail.unchecked().limit(Batch.MAX_SIZE).toList(),
                     mail.awaitingSuccessor().limit(Batch.MAX_SIZE).toList());

@@ -190,7 +190,7 @@ public class ReplicatingClient implements ShardClient {
         List<CommandDelivery<?>> open = new ArrayList<>(all);
         long progressAt = start;
         while (!open.isEmpty()) {
-            open.get(0).awaitBriefly();
+            open.getFirst().awaitBriefly();
             for (Iterator<CommandDelivery<?>> each = open.iterator(); each.hasNext(); ) {
                 if (each.next().isAcknowledged()) {
                     each.remove();
@@ -211,7 +211,8 @@ public class ReplicatingClient implements ShardClient {
         boolean mayRepeat = now - start <= CallTimes.TIMEOUT.toNanos();
         boolean isLate = now - progressAt > CallTimes.TIMEOUT.toNanos();
         if (permit.isDenied() || isLate) {
-            throw new CommandDelivery.Failure(permit.isGranted() ? open.get(0).waitReason() : permit.reason());
+            throw new CommandDelivery.Failure(
+                    permit.isGranted() ? open.getFirst().waitReason() : permit.reason());
         }
         if (Thread.currentThread().isInterrupted()) {
             throw new CommandDelivery.Failure("Interrupted");

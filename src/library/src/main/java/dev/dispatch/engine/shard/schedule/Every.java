@@ -87,7 +87,7 @@ public final class Every extends Timing {
 
     /** Workers with the same interval share deadlines, so that more turns begin at once, which is cheaper. */
     private long roundDown(long millis) {
-        long step = Math.min(interval, Math.max(MIN_STEP_MILLIS, Math.min(MAX_STEP_MILLIS, interval / 8)));
+        long step = Math.min(interval, Math.clamp(interval / 8, MIN_STEP_MILLIS, MAX_STEP_MILLIS));
         return millis - Math.floorMod(millis, interval) % step;
     }
 }

@@ -129,7 +129,7 @@ final class MemberSetup {
 
     private static void tune(Config config) {
         // Few network threads, because waking a thread is a large part of the cost of a poll
-        int threads = Math.max(1, Math.min(3, Runtime.getRuntime().availableProcessors() / 4));
+        int threads = Math.clamp(Runtime.getRuntime().availableProcessors() / 4, 1, 3);
         config.setProperty("hazelcast.io.thread.count", "" + threads)
                 .setProperty("hazelcast.operation.response.thread.count", "0"); // the threads for input do that work
         // A shard refuses operations while it migrates, and Hazelcast would retry them only after up to 500 ms. The

@@ -4,7 +4,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +19,7 @@ import tools.jackson.databind.deser.DeserializationProblemHandler;
  */
 public final class ReadReport {
     /** An attribute of Jackson's context would cost a copy of the reader and of its configuration for each read. */
-    private static final ThreadLocal<@Nullable ReadReport> CURRENT = new ThreadLocal<>();
+    private static final ScopedValue<ReadReport> CURRENT = ScopedValue.newInstance();
 
     private static final int LONGEST_TEXT = 80;
 
@@ -40,18 +39,12 @@ public final class ReadReport {
 
     /** Runs a read, whose deserializers add their findings to this report. */
     public <S> S during(Supplier<S> read) {
-        ReadReport outer = CURRENT.get(); // a constructor may read another worker
-        CURRENT.set(this);
-        try {
-            return read.get();
-        } finally {
-            CURRENT.set(outer);
-        }
+        return ScopedValue.where(CURRENT, this).call(read::get);
     }
 
     /** The report of the read in the calling thread. Outside of such a read, nobody asks for the findings. */
     static ReadReport current() {
-        return Objects.requireNonNullElseGet(CURRENT.get(), ReadReport::new);
+        return CURRENT.isBound() ? CURRENT.get() : new ReadReport();
     }
 
     public boolean hasUnknown() {

@@ -233,7 +233,7 @@ public final class UnknownFields {
                 own.forEach(origin -> leave(key, origin, element));
             } else if (index != ElementPairs.NONE && !own.isEmpty()) {
                 List<JsonNode> elements = carryOverFromEach(own, element, next.get(index));
-                next.set(index, elements.get(0));
+                next.set(index, elements.getFirst());
                 next.addAll(elements.subList(1, elements.size()));
             }
         }
@@ -261,7 +261,7 @@ public final class UnknownFields {
     /** A set merges elements whose constants are read as the same default. This method separates them again. */
     private List<JsonNode> carryOverFromEach(List<JsonNode> origins, JsonNode known, JsonNode next) {
         if (origins.size() == 1) {
-            return List.of(carryOver(origins.get(0), known, next));
+            return List.of(carryOver(origins.getFirst(), known, next));
         }
         Map<String, JsonNode> parts = new LinkedHashMap<>();
         for (JsonNode origin : origins) {

@@ -89,7 +89,7 @@ public final class Heartbeat {
         try {
             // The first namespace has the same number on all machines
             return Files.readAllLines(Path.of("/proc/sys/kernel/random/boot_id"))
-                            .get(0) + " " + Files.readSymbolicLink(Path.of("/proc/self/ns/pid"));
+                            .getFirst() + " " + Files.readSymbolicLink(Path.of("/proc/self/ns/pid"));
         } catch (IOException | UnsupportedOperationException e) {
             return ""; // not Linux
         }

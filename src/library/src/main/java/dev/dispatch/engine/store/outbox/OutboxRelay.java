@@ -252,7 +252,7 @@ public final class OutboxRelay {
                 .collect(Collectors.groupingBy(PendingRow::workerId, LinkedHashMap::new, Collectors.toList()));
         Map<WorkerId, WorkerRows> due = new LinkedHashMap<>();
         all.forEach((worker, rows) -> {
-            int quota = backoff.quota(worker, rows.get(0).receipt().id(), now);
+            int quota = backoff.quota(worker, rows.getFirst().receipt().id(), now);
             if (quota > 0) {
                 due.put(worker, new WorkerRows(rows.subList(0, Math.min(quota, rows.size()))));
             }
@@ -325,7 +325,7 @@ public final class OutboxRelay {
     /** Reads the workers whose next row is a put, because their new deadline depends on the present one. */
     private Map<WorkerId, WorkerLookupResult> findReplaced(Map<WorkerId, WorkerRows> workers, ShardRequests requests) {
         Map<WorkerId, WorkerRows> puts = new LinkedHashMap<>(workers);
-        puts.values().removeIf(rows -> !rows.next().get(0).is(OutboxRow.Operation.PUT));
+        puts.values().removeIf(rows -> !rows.next().getFirst().is(OutboxRow.Operation.PUT));
         return requests.<WorkerId, WorkerLookupResult>ask(
                         puts.keySet(),
                         worker -> new ShardRequests.Request<>(worker.shard(), new ShardQuery.FindWorker(worker.name())))

@@ -92,7 +92,7 @@ public final class WorkerBackoff {
             return;
         }
         long since = rows.hasProgressed() || last == null || last.firstId() != rows.firstId() ? now : last.since();
-        int quota = isLimited ? Math.max(MIN_QUOTA, Math.min(OutboxRelay.PAGE, 2 * rows.done())) : OutboxRelay.PAGE;
+        int quota = isLimited ? Math.clamp(2L * rows.done(), MIN_QUOTA, OutboxRelay.PAGE) : OutboxRelay.PAGE;
         tries.put(worker, new Try(rows.firstId(), since, now, pause(rows, maxMessages, now - since), quota));
     }
 
@@ -102,9 +102,8 @@ public final class WorkerBackoff {
             return MIN_PAUSE_MILLIS; // only its quota has stopped the worker
         }
         // A small mailbox is soon empty again
-        long shortest = rows.waitsForMailbox()
-                ? Math.max(MIN_PAUSE_MILLIS, Math.min(RETRY_MILLIS, maxMessages / 5))
-                : RETRY_MILLIS;
+        long shortest =
+                rows.waitsForMailbox() ? Math.clamp(maxMessages / 5, MIN_PAUSE_MILLIS, RETRY_MILLIS) : RETRY_MILLIS;
         // A put holds its worker, whose turns must not wait long
         long longest = waiting != null && waiting.is(OutboxRow.Operation.PUT) ? RETRY_MILLIS : OutboxRelay.POLL_MILLIS;
         return Math.max(shortest, Math.min(longest, withoutProgress));

@@ -20,7 +20,7 @@ final class WorkerRows {
     }
 
     long firstId() {
-        return rows.get(0).receipt().id();
+        return rows.getFirst().receipt().id();
     }
 
     long bytes() {

@@ -90,7 +90,7 @@ public final class StatementPipeline {
             bind(statement, sent);
             if (!joinsStatements && !sql.startsWith("SELECT ")) {
                 // For execute(), the driver of MySQL would first ask the server whether the session may write
-                sent.get(0).onCount().accept(statement.executeUpdate());
+                sent.getFirst().onCount().accept(statement.executeUpdate());
                 return statement;
             }
             for (int index = 0; index < sent.size(); index++) {

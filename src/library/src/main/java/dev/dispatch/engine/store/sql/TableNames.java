@@ -95,7 +95,7 @@ public final class TableNames {
             return known;
         }
         List<String> path = dialect.searchPath(jdbc);
-        if (!path.isEmpty() && (known == null || stores.contains(path.get(0)))) {
+        if (!path.isEmpty() && (known == null || stores.contains(path.getFirst()))) {
             schema = choose(database, jdbc, path, stores);
         }
         isLocated = true;
@@ -103,7 +103,7 @@ public final class TableNames {
     }
 
     private String choose(Database database, JdbcTemplate jdbc, List<String> path, List<String> stores) {
-        String first = path.get(0);
+        String first = path.getFirst();
         List<String> later = path.stream()
                 .skip(1)
                 .filter(stores::contains)
@@ -112,7 +112,7 @@ public final class TableNames {
         boolean isEmpty = !stores.contains(first);
         // The user's schema enters the path by itself. Somebody has chosen any other, perhaps for staging
         if (isEmpty && later.size() == 1 && first.equals(jdbc.queryForObject("SELECT current_user", String.class))) {
-            return later.get(0);
+            return later.getFirst();
         }
         for (String other : later) {
             if (!belongsToOtherClusters(database.dialect(), jdbc, other)) {

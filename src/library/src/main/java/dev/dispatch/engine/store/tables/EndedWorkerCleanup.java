@@ -90,7 +90,7 @@ public final class EndedWorkerCleanup implements FencedTable.Cleanup {
                 jdbc -> jdbc.query(select, (row, index) -> row.getLong(1), pass.kind(), since, pass.before()));
         return last.isEmpty()
                 ? new Pass(pass.kind(), since, 0)
-                : new Pass(pass.kind(), last.get(0), pass.uncounted() - rows);
+                : new Pass(pass.kind(), last.getFirst(), pass.uncounted() - rows);
     }
 
     private int delete(Pass pass, List<Integer> keys, int rows, long now) {

@@ -89,8 +89,9 @@ final class VersionTable {
     static void move(Dialect dialect, StatementPipeline pipeline, List<Move> moves, LongConsumer moved) {
         if (dialect.equals(Dialects.POSTGRESQL)
                 && moves.size() == 1
-                && !moves.get(0).from().equals(ShardVersion.NONE)) {
-            PostgresqlDialect.addWithoutScan(pipeline, MOVE_ONE, moves.get(0).updateParameters(), moved);
+                && !moves.getFirst().from().equals(ShardVersion.NONE)) {
+            PostgresqlDialect.addWithoutScan(
+                    pipeline, MOVE_ONE, moves.getFirst().updateParameters(), moved);
         } else if (dialect.equals(Dialects.POSTGRESQL)) {
             List<String> types = List.of("text", "int8", "int8", "int8", "int8", "int8");
             pipeline.add(

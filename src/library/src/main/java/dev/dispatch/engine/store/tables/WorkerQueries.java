@@ -114,7 +114,7 @@ public final class WorkerQueries {
                         + latestEndFirst(database.dialect()))
                 .param("kind", kind)
                 .param("first", latestFirst.getLast().at())
-                .param("last", latestFirst.get(0).at())
+                .param("last", latestFirst.getFirst().at())
                 .param("names", latestFirst.stream().map(End::name).toList())
                 .query((row, index) -> WorkerColumn.read(row))
                 .list();

@@ -40,7 +40,7 @@ public final class NamingStrategyCheck {
         // A single state, perhaps edited by hand, must not keep the others from running
         if (2 * mismatches.size() > states.size()) {
             throw new StartRefusedException("The workers of %s were written with another naming strategy. %s"
-                    .formatted(kind.name(), mismatches.get(0)));
+                    .formatted(kind.name(), mismatches.getFirst()));
         }
     }
 

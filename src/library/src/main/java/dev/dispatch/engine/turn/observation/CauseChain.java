@@ -41,7 +41,7 @@ public record CauseChain(List<Throwable> chain) {
     }
 
     public Throwable failure() {
-        return chain.get(0);
+        return chain.getFirst();
     }
 
     public boolean isOutOfMemory() {

@@ -133,7 +133,7 @@ public final class KindSettings {
         if (found.isEmpty()) {
             unused.add(key);
         } else {
-            settings.put(key, found.get(0));
+            settings.put(key, found.getFirst());
         }
     }
 
@@ -229,7 +229,7 @@ public final class KindSettings {
             log.warn(
                     "{} has no effect in Dispatch; {}",
                     key.text(),
-                    owners.get(0).describeSettings());
+                    owners.getFirst().describeSettings());
         } else if (key.section().equals(JOBS) || key.section().equals(KINDS)) {
             boolean isJob = key.section().equals(JOBS);
             log.warn(

@@ -3,14 +3,13 @@ package dev.dispatch.engine.cluster.member.transport;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a thread submit several processors as one batch. Without a scope, the first one would wake the partition thread,
  * and often travel alone.
  */
 public final class BatchScope {
-    private static final ThreadLocal<@Nullable Set<Lane>> WAITING = new ThreadLocal<>();
+    private static final ScopedValue<Set<Lane>> WAITING = ScopedValue.newInstance();
 
     private BatchScope() {}
 
@@ -27,26 +26,23 @@ public final class BatchScope {
 
     /** Like {@link #run}, for code with a result. */
     public static <T> T call(Supplier<T> submissions) {
-        if (WAITING.get() != null) {
+        if (WAITING.isBound()) {
             return submissions.get();
         }
         Set<Lane> lanes = new HashSet<>();
-        WAITING.set(lanes);
         try {
-            return submissions.get();
+            return ScopedValue.where(WAITING, lanes).call(submissions::get);
         } finally {
-            WAITING.set(null);
             lanes.forEach(Lane::schedule);
         }
     }
 
     /** Schedules a lane at the end of this thread's scope, or at once without a scope. */
     static void scheduleAtEnd(Lane lane) {
-        Set<Lane> lanes = WAITING.get();
-        if (lanes == null) {
-            lane.schedule();
+        if (WAITING.isBound()) {
+            WAITING.get().add(lane);
         } else {
-            lanes.add(lane);
+            lane.schedule();
         }
     }
 }

@@ -88,13 +88,13 @@ final class BoundedIndex extends OutboxIndex {
     Summary summarize(WorkerId worker, long after) {
         String select = SELECT_SUMMARY + " FROM (" + SELECT_ENTRIES.formatted("ALL") + ") later";
         return query(select, List.of(Position.before(worker)), after, (row, index) -> Summary.of(row))
-                .get(0);
+                .getFirst();
     }
 
     @Override
     long lastId() {
         return jdbc.query(SELECT_LAST_ID, (row, index) -> row.getLong(1), live.drawnId(), live.drawnId())
-                .get(0);
+                .getFirst();
     }
 
     private <T> List<T> query(String select, List<Position> some, long afterId, RowMapper<T> mapper) {

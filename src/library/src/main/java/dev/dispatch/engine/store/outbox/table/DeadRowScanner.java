@@ -219,7 +219,7 @@ public final class DeadRowScanner {
                         SELECT_STATISTICS,
                         (row, index) -> new Statistics(row.getLong(1), row.getLong(2), row.getLong(3)),
                         table)
-                .get(0);
+                .getFirst();
     }
 
     private static Scan scan(JdbcTemplate jdbc, String table) {
@@ -235,7 +235,7 @@ public final class DeadRowScanner {
 
     /** 0 for null. */
     private static long number(JdbcTemplate jdbc, String select, String table) {
-        return jdbc.query(select, (row, index) -> row.getLong(1), table).get(0);
+        return jdbc.query(select, (row, index) -> row.getLong(1), table).getFirst();
     }
 
     /**

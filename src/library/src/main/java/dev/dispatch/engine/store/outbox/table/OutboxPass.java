@@ -62,8 +62,8 @@ final class OutboxPass {
         Set<String> kinds = shards.stream().map(ShardId::kind).collect(Collectors.toSet());
         List<Entry> window = page.index.entries(position, kinds, size);
         for (List<Entry> entries : Entry.byWorker(window).values()) {
-            WorkerId worker = entries.get(0).worker();
-            long firstId = entries.get(0).id();
+            WorkerId worker = entries.getFirst().worker();
+            long firstId = entries.getFirst().id();
             int quota = shards.contains(worker.shard()) && firstId <= lastId ? backoff.quota(worker, firstId, now) : 0;
             boolean isCutOff =
                     window.size() == size && worker.equals(window.get(size - 1).worker());

@@ -194,7 +194,7 @@ public final class PostgresqlDialect extends Dialect {
             // combination of types has its own text, and all numbers are longs
             String values = "VALUES (?::" + String.join(", ?::", types) + ")";
             List<@Nullable Object> row = new ArrayList<>();
-            for (Object value : rows.get(0)) {
+            for (Object value : rows.getFirst()) {
                 row.add(widen(value));
             }
             pipeline.add(table.onConflict(values), row, count -> {});

@@ -88,7 +88,7 @@ public final class PostgresqlHosts {
      */
     private static SQLException combine(List<SQLException> failures) {
         if (failures.stream().map(SQLException::getSQLState).distinct().count() == 1) {
-            return failures.get(0);
+            return failures.getFirst();
         }
         SQLException outage =
                 new SQLException(failures.stream().map(Dialect::message).collect(joining(" ")), "08001");
