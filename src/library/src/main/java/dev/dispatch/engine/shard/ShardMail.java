@@ -541,7 +541,8 @@ public final class ShardMail {
      * unknown name.
      */
     public boolean dropRepeat(Message message, @Nullable NewWorker initial, KeyCheck key, long now) {
-        if (!key.isStored() && !(findKey(message, now) instanceof UsedKey used && used.isRepeatedBy(message))) {
+        UsedKey used = findKey(message, now);
+        if (!key.isStored() && (used == null || !used.isRepeatedBy(message))) {
             return false;
         }
         if (message.caller() == null) {

@@ -13,8 +13,6 @@ import org.jspecify.annotations.Nullable;
  * the overdue poll as running. They are given back only if the retry is answered first.
  */
 sealed interface PollState {
-    PollState IDLE = new Idle();
-
     record Idle() implements PollState {}
 
     record Sent(Poll inFlight) implements PollState {}
@@ -64,10 +62,10 @@ sealed interface PollState {
     }
 
     default PollState afterAnswer(Poll sent) {
-        return this instanceof Retried retried && !isInFlight(sent) ? new Sent(retried.inFlight()) : IDLE;
+        return this instanceof Retried retried && !isInFlight(sent) ? new Sent(retried.inFlight()) : new Idle();
     }
 
     default PollState afterTimeout() {
-        return requestedTurns() > 0 ? new TimedOut(Objects.requireNonNull(awaited())) : IDLE;
+        return requestedTurns() > 0 ? new TimedOut(Objects.requireNonNull(awaited())) : new Idle();
     }
 }

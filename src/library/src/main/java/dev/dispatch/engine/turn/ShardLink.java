@@ -32,7 +32,7 @@ final class ShardLink {
 
     private boolean isOwn = true;
     private boolean isLoaded;
-    private PollState state = PollState.IDLE;
+    private PollState state = new PollState.Idle();
 
     /**
      * Whether the shard needs a poll at once. For example, it counts a cancelled attempt as running, or does not know
@@ -272,7 +272,7 @@ final class ShardLink {
     /** Asks for a new poll, which replaces any poll in flight. The shard ignores a result that arrives twice. */
     void resync() {
         results.requeue();
-        state = PollState.IDLE;
+        state = new PollState.Idle();
         needsSync = true;
     }
 

@@ -76,9 +76,12 @@ public final class KeyTable {
             List<Id> ids = rows.stream().map(Id::of).toList();
             Map<Id, UsedKey> used = database.query(jdbc -> find(database, jdbc, ids));
             return rows.stream()
-                    .filter(row -> used.get(Id.of(row)) instanceof UsedKey key
-                            && key.expiresAt() > now
-                            && key.isRepeatedBy(Objects.requireNonNull(row.message())))
+                    .filter(row -> {
+                        UsedKey key = used.get(Id.of(row));
+                        return key != null
+                                && key.expiresAt() > now
+                                && key.isRepeatedBy(Objects.requireNonNull(row.message()));
+                    })
                     .map(PendingRow::receipt)
                     .collect(Collectors.toSet());
         };

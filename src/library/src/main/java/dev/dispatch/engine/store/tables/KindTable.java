@@ -23,10 +23,6 @@ public record KindTable(String cluster, Map<String, Declaration> kinds) {
     private static final Upsert UPSERT =
             new Upsert("dispatch_kinds", "cluster_name, kind, state_class, state_fields", 2);
 
-    private static final String RENAMED =
-            "The Worker bean '%1$s' has no @Kind and is new to the store, but the workers of '%2$s' have such a state, and no bean here."
-                    + " If you have renamed the bean, add @Kind(\"%2$s\") to keep its workers. If it is a new kind, add @Kind(\"%1$s\")";
-
     /** How the application declares a kind. */
     public record Declaration(Class<?> state, boolean isNamedAfterBean) {}
 
@@ -84,7 +80,11 @@ public record KindTable(String cluster, Map<String, Declaration> kinds) {
                     && state.resembles(formerState)
                     && !workers.sample(former).isEmpty()
                     && workers.sample(name).isEmpty()) {
-                throw new StoreException(RENAMED.formatted(name, former), true);
+                throw new StoreException(
+                        ("The Worker bean '%1$s' has no @Kind and is new to the store, but the workers of '%2$s' have such a state, and no bean here."
+                                        + " If you have renamed the bean, add @Kind(\"%2$s\") to keep its workers. If it is a new kind, add @Kind(\"%1$s\")")
+                                .formatted(name, former),
+                        true);
             }
         });
     }
