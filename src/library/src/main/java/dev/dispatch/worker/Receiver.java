@@ -67,9 +67,10 @@ public interface Receiver<S, M extends WorkerMessage<S>> extends Worker<S> {
      * Returns the state of a worker that a message creates, or null to refuse messages for unknown names. Dispatch may
      * ask in advance, even if the worker exists. So this method should be quick and free of side effects.
      *
-     * <p>If no message of the new worker ever succeeds, Dispatch removes the worker again. If an enlist has found the
-     * name taken meanwhile, the worker gets the state of that enlist instead. The worker also stays if it has begun a
-     * scheduled turn, or if an update, a put, a run or a pause has found it.
+     * <p>If no message of the new worker ever succeeds, Dispatch removes the worker again. The worker stays if it has
+     * begun a scheduled turn, or if an update, a put, a run or a pause has found it. If an enlist has found the name
+     * taken, the worker gets the state of that enlist instead of being removed. A scheduled turn, an update or a put
+     * before then cancels that enlist.
      */
     default @Nullable S initial(String name) {
         return null;

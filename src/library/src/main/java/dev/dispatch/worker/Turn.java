@@ -55,8 +55,8 @@ public interface Turn {
      * {@link #next}, {@link #finish} or {@link Workers#afterTurn}. If it throws, it is an ordinary failure.
      *
      * <p>A snoozed turn blocks no message. {@link Workers#run}, {@link Workers#put} and a change of the schedule end
-     * its delay, but other updates do not. Its delay may pass further times of the schedule, and one late turn then
-     * stands for all.
+     * its delay, but other updates do not. If the schedule is due several times during the delay, only one turn runs
+     * afterwards.
      *
      * <p>A snoozed message blocks no turn of {@code every} or {@code cron}. But a turn of {@link Schedule#at} or
      * {@link #next} follows the messages that were sent by its time, so such a message must not snooze to wait for it.

@@ -50,8 +50,8 @@ package dev.dispatch.worker;
  *
  * <p>An instance preserves the fields that only another version knows, also with {@code ignoreUnknown}. These fields
  * stay with their object. An object inside the state is the same if it is unchanged, or if it has the same unique
- * {@code id} and subtype. In a map, its key serves as its {@code id}, unless the former state had the new value in
- * another place. An {@code id} that is empty, zero or a small negative number does not count.
+ * {@code id} and subtype. In a map, its key serves as its {@code id}, unless a turn moves a value there from another
+ * key or field. An {@code id} that is empty, zero or a small negative number does not count.
  *
  * <p>If an object without an {@code id} changes, or if one disappears while another one appears, the instance cannot
  * tell whether they are the same. The attempt then waits without counting, as long as any instance has another version

@@ -58,7 +58,8 @@ public interface Workers<S> {
     }
 
     /**
-     * Enlists a worker, and returns false if the name is taken.
+     * Enlists a worker, and returns false if the name is taken. If only a waiting message has created the worker of
+     * that name, the enlist still takes effect if that message never succeeds; see {@link Receiver#initial}.
      *
      * <p>If one instance gets more than about 130 new workers of a kind a second, Dispatch batches their first turns.
      * That adds up to 100 ms.
@@ -186,7 +187,7 @@ public interface Workers<S> {
      *
      * <p>Up to 16 listeners of a kind run at once. One that has run for a second, for example because a viewer has
      * stopped reading, makes room for another, up to 256 in all. So each 16 listeners that stall delay the others by a
-     * second, and listeners that are slow overlap more.
+     * second.
      */
     WorkerWatch watch(String name, Consumer<? super Optional<Status<S>>> listener);
 
@@ -208,8 +209,9 @@ public interface Workers<S> {
      *
      * <p>An empty result does not prove that the worker never existed. The store keeps an ended worker for
      * {@code keep-ended}, and up to a million of each kind. Without a store, only about 3,000 with small states are
-     * kept. A long outage of the store, or a merge after a split, can also drop the record of an end. The result can
-     * include an end that is not saved yet, which a crash of all instances would undo.
+     * kept. A long outage of the store, or a merge after a split, can also drop the record of an end, and so can any
+     * later message that creates a worker of that name. The result can include an end that is not saved yet, which a
+     * crash of all instances would undo.
      *
      * @throws WorkersUnavailableException if only the store could tell, and fails or does not answer within 10 s
      * @throws UnreadableStateException if the last state does not fit the type, or if the worker has finished with a

@@ -350,6 +350,17 @@ class WaitTests {
             assertThat(accounts.find("Ada")).map(Status::state).contains(1_000L);
         }
 
+        @Test
+        void rejectedMessageLeavesTheLastEndOfItsName() {
+            accounts.enlist("Ada", 7L);
+            accounts.terminate("Ada");
+
+            accounts.send("Ada", new Booking(-5));
+            accounts.pass(ZERO);
+
+            assertThat(accounts.findEnded("Ada")).map(Ended::state).contains(7L);
+        }
+
         @ParameterizedTest
         @CsvSource({"message, 7", "update, 7", "put, 7", "enlist, 7", "pause, 0", "run, 0"})
         void workerStaysIfSomethingElseReliesOnIt(String what, long balance) {

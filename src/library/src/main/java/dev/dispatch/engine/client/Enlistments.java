@@ -59,6 +59,14 @@ record Enlistments<S>(WorkerEncoder<S> encoder, KindConnection<S> shards, Instan
         }
     }
 
+    /** Returns false if the name is taken. */
+    boolean enlistForPut(String name, S state) {
+        NewWorker worker = encoder.check(name, state)
+                .enlistedAt(clock.millis(), 0, encoder.kind().trace());
+        reserve(worker);
+        return shards.change(name, new WorkerCommand.EnlistForPut(UUID.randomUUID(), worker, clock.millis())) > 0;
+    }
+
     private long enlistInChunks(List<Candidate<S>> all, long bytes) {
         if (bytes > CHUNK_BYTES) {
             // In another order, the save of each chunk would write pages all over the table

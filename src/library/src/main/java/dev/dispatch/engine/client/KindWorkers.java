@@ -271,7 +271,7 @@ public class KindWorkers<S> implements Workers<S> {
         rules.run(
                 Operation.PUT,
                 caller -> updater.put(
-                        name, state, json, () -> enlistments.enlist(Map.of(name, state)) > 0, caller.admission()));
+                        name, state, json, () -> enlistments.enlistForPut(name, state), caller.admission()));
     }
 
     @Override

@@ -12,8 +12,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the changes of workers in the {@link SaveLog}, if the shard has a store. Every change moves the version. This
- * class decides whether a change is also queued for the next save, or deferred because its worker takes turns often.
+ * Records the changes of workers in the {@link SaveLog}, if the shard has a store. Every change moves the shard's
+ * version. This class decides whether a change is also queued for the next save, or deferred because its worker takes
+ * turns often.
  */
 final class ChangeTracker {
     /**

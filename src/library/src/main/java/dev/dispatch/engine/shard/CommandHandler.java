@@ -102,14 +102,20 @@ public final class CommandHandler {
         }
     }
 
-    /** Enlists the workers whose names are free, and returns their number. Idempotent for each command id. */
+    /** Like {@link #enlistIfFree}, but a name that only a waiting message has taken gets a {@code PendingEnlist}. */
     public int enlist(UUID command, NewWorkers batch, long now) {
+        if (workers.mailboxes.waiting() > 0 && population.processed.answerTo(command) == null) {
+            deferWakeUp(now);
+            batch.forEach(worker -> mail.deferEnlist(worker, now));
+        }
+        return enlistIfFree(command, batch, now);
+    }
+
+    /** Enlists the workers whose names are free, and returns their number. Idempotent for each command id. */
+    public int enlistIfFree(UUID command, NewWorkers batch, long now) {
         Map<String, NewWorker> byName = new LinkedHashMap<>();
         batch.forEach(worker -> byName.putIfAbsent(worker.name(), worker));
         deferWakeUp(now);
-        if (population.processed.answerTo(command) == null) {
-            byName.values().forEach(worker -> mail.deferEnlist(worker, now));
-        }
         int enlisted = population.enlistAbsent(
                 command,
                 byName.keySet(),

@@ -38,7 +38,8 @@ final class Population {
         if (worker.isAlive()) {
             workers.add(worker);
         } else {
-            addTombstone(worker);
+            statistics.recordEnd(worker);
+            tombstones.add(worker);
         }
     }
 
@@ -77,14 +78,12 @@ final class Population {
     void end(int slot, WorkerSnapshot.@Nullable Cause cause, long at) {
         WorkerSnapshot ended = workers.asStored(slot).ended(cause, at);
         changes.ended(ended);
-        endListener.accept(ended);
-        addTombstone(ended);
-        workers.remove(slot);
-    }
-
-    private void addTombstone(WorkerSnapshot ended) {
-        statistics.recordEnd(ended);
+        if (cause != null) { // otherwise the last real end of this name stays the latest
+            endListener.accept(ended);
+            statistics.recordEnd(ended);
+        }
         tombstones.add(ended);
+        workers.remove(slot);
     }
 
     /** Drops the tombstones and processed commands that have expired. */

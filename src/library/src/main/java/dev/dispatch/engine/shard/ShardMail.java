@@ -187,8 +187,8 @@ public final class ShardMail {
     }
 
     /**
-     * Wakes the turn loop for the messages that have only waited for the save up to this version. Must precede the
-     * comparison with that version, which forgets these arrivals.
+     * Wakes the turn loop for the messages that have only waited for the save up to this version of the shard. Must
+     * precede the comparison with that version, which forgets these arrivals.
      */
     void wakeForSaved(ShardVersion saved) {
         for (UnsavedMail.Change change : changes.log().mail().changes()) {
@@ -721,7 +721,10 @@ public final class ShardMail {
         for (String name : List.copyOf(mailboxes.names())) {
             int slot = workers.find(name);
             if (slot != NameIndex.ABSENT) {
-                // A version in the future shows how far the clock was ahead that has scheduled a retry
+                // The messages before a pending enlist may be gone, but later ones must still rank behind it
+                PendingEnlist enlist = workers.entry(slot).pendingEnlist();
+                mailboxes.skipPositions(enlist == null ? 0 : enlist.position());
+                // A worker's version in the future shows how far the clock was ahead that has scheduled a retry
                 long ahead = Math.max(0, workers.entry(slot).version() - now);
                 mailboxes.reschedule(
                         name, each -> each.dueAt() <= now ? each.dueAt() : Math.max(now, each.dueAt() - ahead));

@@ -34,9 +34,9 @@ import org.slf4j.LoggerFactory;
  * Saves shards. {@link #save} shows one save from its start to its end: it takes the checkpoints of the shards, commits
  * them in one transaction, and acknowledges their commands.
  *
- * <p>Each save carries two fencing tokens, so an instance with outdated knowledge cannot write. The <em>version</em> is
- * the version of a shard: a save moves it by compare-and-set. The <em>epoch</em> is the version of the member list,
- * which names the instances that may act: a save fails if the list has changed. An instance that is on the list has a
+ * <p>Each save carries two fencing tokens, so an instance with outdated knowledge cannot write. One is the shard's
+ * <em>version</em>, which a save moves by compare-and-set. The <em>epoch</em> is the version of the member list, which
+ * names the instances that may act: a save fails if the list has changed. An instance that is on the list has a
  * {@link Permit} with that epoch.
  */
 final class ShardSaver {

@@ -100,7 +100,7 @@ final class TableMaintenance {
         if (needFullSave.isEmpty()) {
             return false;
         }
-        context.compareWithin(0); // the store may have lost the versions, too
+        context.compareWithin(0); // the store may have lost the shard versions, too
         Answers<ShardId, Boolean> answers = context.requests.ask(
                 needFullSave, id -> new ShardRequests.Request<>(id, new SaveCommand.RequireFullSave()));
         needFullSave.removeAll(answers.given().keySet());

@@ -26,7 +26,7 @@ final class OutboxCheck {
 
     /** Begins the check for a worker that was just handed out. Returns null if its attempt needs none. */
     static @Nullable OutboxCheck begin(WorkerKind<?> kind, WorkerSnapshot worker, TurnStore store) {
-        // A worker that polls with turn.next has no deadline to miss, so it is spared a lookup for each turn
+        // A worker that repeats its turn with turn.next has no deadline to miss, so it is spared a lookup for each turn
         boolean mayHaveDeadline = kind.receives() || Cutoff.isAtItsTime(worker);
         return store.exists() && mayHaveDeadline && !worker.entry().isReceiving() && Cutoff.isNextTurnOf(worker)
                 ? new OutboxCheck(kind, worker, store)

@@ -11,8 +11,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The turn loop's end of the polls with one shard. It tells the loop when the next poll is due, from the
- * {@link ResultBuffer}, the {@link KnownDeadlines} and the {@link PollState}.
+ * The turn loop's link to one shard. It tells the loop when the next poll is due, from the {@link ResultBuffer}, the
+ * {@link KnownDeadlines} and the {@link PollState}.
  *
  * <p>Only the thread of the {@link TurnLoop} calls this class.
  */

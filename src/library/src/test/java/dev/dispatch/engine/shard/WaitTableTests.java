@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.shard.CommandHandler.Control;
 import dev.dispatch.engine.shard.common.ShardVersion;
+import dev.dispatch.engine.shard.mailbox.Envelope;
 import dev.dispatch.engine.shard.mailbox.KeyCheck;
 import dev.dispatch.engine.shard.mailbox.Message;
 import dev.dispatch.engine.shard.poll.Poll;
@@ -116,6 +117,33 @@ class WaitTableTests {
                                 true, 0, control + " ", 0, control.name().length() + 1)));
     }
 
+    @Test
+    void pendingEnlistStaysAheadOfTheMessagesAfterARestart() {
+        NewWorker initial = new NewWorker(NAME, new byte[] {'0'}, Deadline.planned(Deadline.NEVER, 1));
+        shard.mail().send(message(NAME), initial, KeyCheck.NONE, 10, now);
+        shard.mail()
+                .send(message("Bob"), new NewWorker("Bob", initial.state(), initial.next()), KeyCheck.NONE, 10, now);
+        shard.commands()
+                .enlist(
+                        UUID.randomUUID(),
+                        NewWorkers.of(List.of(new NewWorker(NAME, new byte[] {'7'}, initial.next()))),
+                        now);
+        happen("restart", false); // without the message for Bob, as if that was handled
+        shard.mail().send(message(NAME), initial, KeyCheck.NONE, 10, now);
+
+        shard.mailOperations()
+                .discard(
+                        NAME,
+                        shard.mailOperations().mailbox(NAME).iterator().next().id(),
+                        now);
+
+        assertThat(entry().state()).containsExactly('7');
+    }
+
+    private static Message message(String name) {
+        return new Message(UUID.randomUUID(), name, "Note", new byte[] {1}, null, 0, null, null);
+    }
+
     private void assertThatAllInterfacesShow(WaitReason wait) {
         int gaveUp = wait == WaitReason.GAVE_UP ? 1 : 0;
         int paused = wait.isPaused() ? 1 : 0;
@@ -187,7 +215,9 @@ class WaitTableTests {
             case "failover" -> failOver();
             case "restart" -> {
                 WorkerSnapshot last = worker();
+                List<Envelope> mailbox = List.copyOf(shard.mailOperations().mailbox(NAME));
                 shard = Shard.stored(ShardVersion.NONE, 1);
+                mailbox.forEach(shard.mail()::restore);
                 shard.restore(new WorkerSnapshot(
                         NAME,
                         SimulatedRows.stored(last.entry()),
@@ -253,8 +283,7 @@ class WaitTableTests {
 
     /** The message is older than the turn, so it goes first. One that gives up has failed before. */
     private void receive(Outcome outcome, boolean movesTurn, boolean isPaused) {
-        Message message = new Message(UUID.randomUUID(), NAME, "Note", new byte[] {1}, null, 0, null, null);
-        shard.mail().send(message, null, KeyCheck.NONE, 10, 0);
+        shard.mail().send(message(NAME), null, KeyCheck.NONE, 10, 0);
         poll(1);
         if (outcome == Outcome.GAVE_UP) {
             end(Outcome.FAILED, Deadline.planned(0, 1), "down");

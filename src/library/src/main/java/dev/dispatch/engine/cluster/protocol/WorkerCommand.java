@@ -5,6 +5,7 @@ import dev.dispatch.engine.shard.Shard;
 import dev.dispatch.engine.shard.memory.AnswerCodec;
 import dev.dispatch.engine.shard.memory.ProcessedCommands;
 import dev.dispatch.engine.shard.query.Selection;
+import dev.dispatch.engine.shard.worker.NewWorker;
 import dev.dispatch.engine.shard.worker.NewWorkers;
 import java.util.HashSet;
 import java.util.List;
@@ -32,6 +33,20 @@ public sealed interface WorkerCommand extends ShardCommand<Integer> {
             Set<String> names = new HashSet<>();
             workers.forEach(worker -> names.add(worker.name()));
             return names::contains;
+        }
+    }
+
+    /** Enlists the worker of a put. If its name is taken, it has no later effect, because the put tries again. */
+    record EnlistForPut(UUID command, NewWorker worker, long now) implements WorkerCommand {
+
+        @Override
+        public Integer run(Shard shard) {
+            return shard.commands().enlistIfFree(command, NewWorkers.of(List.of(worker)), now);
+        }
+
+        @Override
+        public Predicate<String> affectedNames() {
+            return worker.name()::equals;
         }
     }
 

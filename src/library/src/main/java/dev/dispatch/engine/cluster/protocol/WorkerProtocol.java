@@ -186,6 +186,7 @@ public final class WorkerProtocol {
                 recordType("dispatch.turn-results", TurnResults.class),
                 recordType("dispatch.turn-poll", Poll.class),
                 recordType("dispatch.enlist-workers", WorkerCommand.EnlistWorkers.class),
+                recordType("dispatch.enlist-for-put", WorkerCommand.EnlistForPut.class),
                 recordType("dispatch.enlist-paused", WorkerCommand.EnlistPaused.class),
                 update,
                 new CompactType<>(

@@ -12,7 +12,7 @@ package dev.dispatch.engine.shard.common;
  */
 public record ShardVersion(long number, long hash) {
 
-    /** The version of a shard that the store has no version for. */
+    /** The version of a shard that was never saved. */
     public static final ShardVersion NONE = new ShardVersion(0, 0);
 
     /** The version after a change with this fingerprint. */

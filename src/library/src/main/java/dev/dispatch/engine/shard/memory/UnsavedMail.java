@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@linkplain MailChange changes of mail} that the store lacks. Part of the {@code SaveLog}. Numbers are those of
- * versions.
+ * shard versions.
  */
 public final class UnsavedMail {
     /** With more unsaved follow-ups than this, the saves are behind. */

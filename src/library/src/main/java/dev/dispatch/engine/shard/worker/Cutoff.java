@@ -41,9 +41,9 @@ public final class Cutoff {
 
     /**
      * Whether the next turn also waits for the retries of a failing message. Only the turn of {@code Schedule.at} does,
-     * because a worker that polls may be about to remove the cause of the failure. Messages may fail for that reason
-     * with {@code Schedule.at} too. So once a message has used up its attempts, the turn waits for no further retries.
-     * Nor does it after a {@code run}.
+     * because a worker that repeats its turn may be about to remove the cause of the failure. Messages may fail for
+     * that reason with {@code Schedule.at} too. So once a message has used up its attempts, the turn waits for no
+     * further retries. Nor does it after a {@code run}.
      */
     public static boolean awaitsFailures(WorkerSnapshot worker) {
         return worker.entry().waitReason() == WaitReason.SCHEDULE

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * An enlist that has found its name taken by a worker that only a waiting message has created. It takes effect if
- * neither that message nor any other one before the enlist succeeds.
+ * neither that message nor any other one before the enlist succeeds. A scheduled turn or a new state cancels it.
  *
  * @param state as JSON
  * @param position that of the last message before the enlist

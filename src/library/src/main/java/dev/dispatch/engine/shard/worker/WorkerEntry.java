@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  *       {@code WorkerEntryTests} checks the rest of these two steps.
  *   <li>Set it in the transitions of {@code WorkerLifecycle}.
  *   <li>If it must survive a restart, add a column to {@code WorkerColumn}, and let the transition call
- *       {@code nextVersion} and {@code changes.save}. Leave {@link #fingerprint} alone: it covers the version, and all
- *       replicas must compute the same versions.
+ *       {@code nextVersion} and {@code changes.save}. Leave {@link #fingerprint} alone: it covers the worker's version,
+ *       and all replicas must compute the same version of their shard.
  * </ol>
  *
  * @param state as the application encodes it; a shard never decodes it

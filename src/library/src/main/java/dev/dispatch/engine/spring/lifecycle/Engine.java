@@ -86,7 +86,8 @@ public final class Engine implements AopInfrastructureBean {
 
     private record New() implements State {}
 
-    private record Starting(InstanceStore store) implements State {}
+    /** {@code parts} is null until the kinds have started. Listeners may use them before the join has ended. */
+    private record Starting(InstanceStore store, @Nullable Parts parts) implements State {}
 
     private record Running(InstanceStore store, Parts parts) implements State {}
 
@@ -159,7 +160,7 @@ public final class Engine implements AopInfrastructureBean {
             // beans of the application
             InstanceStore store =
                     InstanceStore.open(application, settings, program.isPresent(), kinds.declared, failures.get());
-            state = new Starting(store);
+            state = new Starting(store, null);
             ShutdownShield.start(() -> {
                 Parts parts = joinCluster(store);
                 try {
@@ -191,7 +192,7 @@ public final class Engine implements AopInfrastructureBean {
             MigrationPacer.install(hazelcast, properties.cluster().backups(), member.instances()::membershipView);
             store.membership().ifPresent(service -> service.start(hazelcast));
             Parts parts = startKinds(member, store, properties);
-            state = new Running(store, parts);
+            state = new Starting(store, parts);
             // An application may take minutes to get ready, but a program is quick. So it need not wait in a cold start
             if (program.isEmpty()
                     || HazelcastInternals.ageOfCluster(hazelcast).compareTo(MigrationPacer.COLD_START) > 0) {
@@ -200,6 +201,7 @@ public final class Engine implements AopInfrastructureBean {
             member.join();
             store.membership().ifPresent(MembershipService::allowResets);
             parts.turns().startBackground();
+            state = new Running(store, parts);
             return parts;
         } catch (RuntimeException | Error e) {
             state = new Stopped(store, state.parts());

@@ -135,7 +135,9 @@ public record ApplyOutbox(ShardVersion from, List<Change> changes, int limit, lo
             }
             case PUT -> {
                 UpdateWorker replacement = change.replacement();
-                return replacement == null ? enlist(shard, row) : !replacement.isConflict(replacement.run(shard));
+                return replacement == null
+                        ? shard.find(name) == null && enlist(shard, row)
+                        : !replacement.isConflict(replacement.run(shard));
             }
             case ENLIST -> enlist(shard, row);
             case RUN, PAUSE, RESUME ->

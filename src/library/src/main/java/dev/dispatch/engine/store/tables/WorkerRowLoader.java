@@ -72,8 +72,8 @@ final class WorkerRowLoader {
     }
 
     /**
-     * A store of V1 has no versions, and can hold states that PostgreSQL's {@code jsonb} refuses. One such row would
-     * fail each query of a user that looks into states. So the save that ends this load writes the rows again.
+     * A store of V1 has no shard versions, and can hold states that PostgreSQL's {@code jsonb} refuses. One such row
+     * would fail each query of a user that looks into states. So the save that ends this load writes the rows again.
      */
     private static void restore(WorkerSnapshot worker, Shard shard) {
         shard.restore(worker);

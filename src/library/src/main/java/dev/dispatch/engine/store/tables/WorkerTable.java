@@ -145,8 +145,8 @@ public class WorkerTable implements FencedTable {
     }
 
     /**
-     * Keeps the versions in memory, so that tests that share a database and kinds do not fence each other. Must precede
-     * the first load.
+     * Keeps the shard versions in memory, so that tests that share a database and kinds do not fence each other. Must
+     * precede the first load.
      */
     public void isolate() {
         isolatedVersions = new HashMap<>();

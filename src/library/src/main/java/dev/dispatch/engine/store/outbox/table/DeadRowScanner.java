@@ -50,7 +50,7 @@ public final class DeadRowScanner {
             WHERE format('%I.%I', schemaname, sequencename) = pg_get_serial_sequence(?, 'id')""";
 
     /**
-     * Uses the index of a pass. So the scan visits the same dead rows, and versions those that no transaction needs any
+     * Uses the index of a pass. So the scan visits the same dead rows, and marks those that no transaction needs any
      * more.
      */
     private static final String SELECT_WORKERS = """
