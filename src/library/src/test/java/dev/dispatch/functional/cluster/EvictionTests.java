@@ -56,6 +56,7 @@ class EvictionTests {
         }
 
         await().until(() -> output.getAll().contains("This instance takes turns and changes again"));
+        await().until(EngineInternals.instances(instance).gate()::isOpen);
         assertThat(countersOf(instance).call("Counter", new Add(1))).isEqualTo(2);
         assertThat(output)
                 .containsOnlyOnce("the other instances went on without it")

@@ -116,6 +116,7 @@ class MessagesApiTests {
 
     @Test
     void brokenCallIsAFailureAndRejectedCallIsNone() {
+        wallets.enlist("Eve", Wallet.EMPTY);
         long before = failures();
 
         assertThatThrownBy(() -> wallets.call("Eve", new Deposit("flaky", 1))).hasMessageContaining("is busy");
@@ -277,6 +278,7 @@ class MessagesApiTests {
     @Test
     void workerWhoseMessageFailsIsFailingWithACause() {
         wallets.enlist("Ada", Wallet.EMPTY);
+        wallets.enlist("Zed", Wallet.EMPTY);
         send("Yan", "flaky");
         send("Zed", "flaky");
         awaitStatuses("Yan", "retrying");
@@ -302,6 +304,7 @@ class MessagesApiTests {
 
     @Test
     void retryRepeatsWhatHasFailedUnlessSomebodyHasPausedTheWorker() {
+        wallets.enlist("Ada", Wallet.EMPTY);
         send("Ada", "flaky");
         send("Bob", "flaky");
         awaitStatuses("Ada", "retrying");
@@ -325,6 +328,7 @@ class MessagesApiTests {
     @ParameterizedTest
     @ValueSource(strings = {"run", "run?atMost=1"})
     void runOfFailingWorkersRetriesAFailedMessageAndCausesNoTurn(String action) {
+        wallets.enlist("Ada", Wallet.EMPTY);
         send("Ada", "flaky");
         awaitStatuses("Ada", "retrying");
 

@@ -132,6 +132,7 @@ class WorkersWebTests {
                         "turns",
                         "ended",
                         "gaveUp",
+                        "delayed",
                         "messages",
                         "receiving",
                         "job",

@@ -84,7 +84,7 @@ record AttemptsColumn(
                     failure.message().equals(WorkerEntry.Failure.crashed(WorkerEntry.CRASHES_OF_A_SUSPECT + 1));
             return isPaused ? WaitReason.GAVE_UP : hasCrashed ? WaitReason.SCHEDULE : WaitReason.HANDLER;
         }
-        if (runs.isSnoozed() && !isFailing) {
+        if (runs.isSnoozed() && !runs.isDue() && !isFailing) {
             return isPaused ? WaitReason.PAUSED_IN_DELAY : WaitReason.DELAY;
         }
         return isPaused ? WaitReason.PAUSED : WaitReason.SCHEDULE;
