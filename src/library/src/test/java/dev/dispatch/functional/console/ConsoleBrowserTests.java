@@ -724,6 +724,7 @@ class ConsoleBrowserTests {
         Workers<Wallet> wallets = workers(application, "wallets");
         Wallets bank = application.getBean(Wallets.class);
         bank.isOpen = false;
+        wallets.enlist("Ada", Wallet.EMPTY);
         wallets.send("Ada", new Deposit("<b>first</b>", HUGE));
         wallets.send("Ada", new Deposit("second", 2));
         wallets.enlist("Bob", Wallet.RENEWING);
