@@ -162,12 +162,13 @@ class UpgradeIT {
 
         await().atMost(START).until(() -> !center.output().isEmpty());
         assertThat(center.exitStatus()).as(center.output()).isEqualTo(1);
+        String process = project.equals(TODAY) ? "instance" : "center";
         assertThat(center.output())
                 .hasLineCount(1)
                 .contains(
-                        "The instance at [127.0.0.1]:%d runs a version of Dispatch with another protocol"
-                                .formatted(cluster.firstMemberPort()),
-                        "stop all instances of that version first");
+                        "The %s at [127.0.0.1]:%d runs a version of Dispatch with another protocol"
+                                .formatted(process, cluster.firstMemberPort()),
+                        "stop all %ss of that version first".formatted(process));
     }
 
     /** The center listens beyond the ports at which the centers look for each other, so it shares only their store. */
