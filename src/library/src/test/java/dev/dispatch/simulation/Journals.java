@@ -3,6 +3,7 @@ package dev.dispatch.simulation;
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.shard.Shard;
 import dev.dispatch.engine.shard.common.ShardVersion;
+import dev.dispatch.engine.shard.mailbox.Envelope;
 import dev.dispatch.engine.shard.save.ShardCheckpoint;
 import dev.dispatch.engine.shard.worker.WorkerSnapshot;
 import dev.dispatch.simulation.SimulatedWorkers.Origin;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -64,12 +66,15 @@ final class Journals {
         }
         Shard before = replica.shard();
         List<WorkerSnapshot> receivers = receivers(replica);
+        List<WorkerSnapshot> undoable = receivers.stream()
+                .filter(worker -> awaitsFirstMessage(worker, before))
+                .toList();
         R result = operation.process(replica.entry);
         Shard after = replica.shard();
         if (after == null) {
             replica.journal = Journal.EMPTY;
         } else if (after == before) {
-            receivers.forEach(old -> noticeCommit(old, after, replica));
+            receivers.forEach(old -> noticeCommit(old, undoable.contains(old), after, replica));
         } else if (world.scenario.hasStore()) {
             replica.journal = at(after.saveLog().storedVersion());
         } else { // after a merge, only the winning states tell what counts
@@ -89,13 +94,23 @@ final class Journals {
                 .toList();
     }
 
-    private void noticeCommit(WorkerSnapshot old, Shard shard, SimulatedReplica replica) {
+    private static boolean awaitsFirstMessage(WorkerSnapshot worker, @Nullable Shard shard) {
+        return shard != null
+                && shard.mailOperations().mailbox(worker.name()).stream().anyMatch(Envelope::hasCreatedWorker);
+    }
+
+    /** Only a worker whose first message has not succeeded may go without an end. It has committed nothing then. */
+    private void noticeCommit(WorkerSnapshot old, boolean isUndoable, Shard shard, SimulatedReplica replica) {
         WorkerSnapshot worker = shard.find(old.name());
         if (worker == null || worker.enlistedAt() != old.enlistedAt()) {
-            worker = Stream.concat(shard.recentlyEnded().stream(), Stream.ofNullable(shard.lastEnd(old.name())))
+            Optional<WorkerSnapshot> end = Stream.concat(
+                            shard.recentlyEnded().stream(), Stream.ofNullable(shard.lastEnd(old.name())))
                     .filter(ended -> ended.name().equals(old.name()) && ended.enlistedAt() == old.enlistedAt())
-                    .reduce((earlier, later) -> later)
-                    .orElseThrow();
+                    .reduce((earlier, later) -> later);
+            if (end.isEmpty() && isUndoable) {
+                return;
+            }
+            worker = end.orElseThrow();
         }
         for (Origin state : world.workers.committedTogether(world.workers.origin(old), world.workers.origin(worker))) {
             Journal.Step step = step(state);
