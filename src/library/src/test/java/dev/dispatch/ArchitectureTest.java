@@ -1,11 +1,13 @@
 package dev.dispatch;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
@@ -197,35 +199,23 @@ class ArchitectureTest {
                 .isEqualTo("shard background cluster state store turn client testkit console spring");
     }
 
+    private static final DescribedPredicate<JavaClass> SHARDS = resideInAnyPackage(
+            "dev.dispatch.engine.shard.common",
+            "dev.dispatch.engine.shard.history",
+            "dev.dispatch.engine.shard.mailbox",
+            "dev.dispatch.engine.shard.worker",
+            "dev.dispatch.engine.shard.poll",
+            "dev.dispatch.engine.shard.save",
+            "dev.dispatch.engine.shard.query",
+            "dev.dispatch.engine.shard.memory",
+            "dev.dispatch.engine.shard.storeless",
+            "dev.dispatch.engine.shard");
+
     @ArchTest
     static final ArchRule shardsArePlainJava = classes()
-            .that()
-            .resideInAnyPackage(
-                    "dev.dispatch.engine.shard.common",
-                    "dev.dispatch.engine.shard.history",
-                    "dev.dispatch.engine.shard.mailbox",
-                    "dev.dispatch.engine.shard.worker",
-                    "dev.dispatch.engine.shard.poll",
-                    "dev.dispatch.engine.shard.save",
-                    "dev.dispatch.engine.shard.query",
-                    "dev.dispatch.engine.shard.memory",
-                    "dev.dispatch.engine.shard.storeless",
-                    "dev.dispatch.engine.shard")
+            .that(SHARDS)
             .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage(
-                    "java..",
-                    "org.jspecify..",
-                    "dev.dispatch.engine.shard.common",
-                    "dev.dispatch.engine.shard.history",
-                    "dev.dispatch.engine.shard.mailbox",
-                    "dev.dispatch.engine.shard.worker",
-                    "dev.dispatch.engine.shard.poll",
-                    "dev.dispatch.engine.shard.save",
-                    "dev.dispatch.engine.shard.query",
-                    "dev.dispatch.engine.shard.memory",
-                    "dev.dispatch.engine.shard.storeless",
-                    "dev.dispatch.engine.shard");
+            .onlyDependOnClassesThat(SHARDS.or(resideInAnyPackage("java..", "org.jspecify..")));
 
     @ArchTest
     static final ArchTests shared = ArchTests.in(ArchitectureRules.class);
