@@ -1,6 +1,9 @@
 package dev.dispatch.engine.store;
 
+import static dev.dispatch.engine.cluster.shards.FakeCluster.PROCESS;
 import static dev.dispatch.engine.cluster.shards.FakeCluster.SHARD;
+import static dev.dispatch.engine.shard.worker.TurnResult.Outcome.COMPLETED;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyLong;
@@ -15,16 +18,24 @@ import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.background.Meters;
 import dev.dispatch.engine.cluster.Permit;
+import dev.dispatch.engine.cluster.heap.HeapBudget;
+import dev.dispatch.engine.cluster.heap.HeapUsage;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.cluster.protocol.ShardQuery;
 import dev.dispatch.engine.cluster.shards.FakeCluster;
+import dev.dispatch.engine.shard.TestPolls;
 import dev.dispatch.engine.shard.common.ShardId;
 import dev.dispatch.engine.shard.common.ShardVersion;
 import dev.dispatch.engine.shard.common.WorkerId;
+import dev.dispatch.engine.shard.poll.Poll;
 import dev.dispatch.engine.shard.save.ShardCheckpoint;
 import dev.dispatch.engine.shard.worker.Deadline;
 import dev.dispatch.engine.shard.worker.NewWorker;
+import dev.dispatch.engine.shard.worker.NewWorkers;
 import dev.dispatch.engine.shard.worker.OutboxRow;
+import dev.dispatch.engine.shard.worker.TurnResult;
+import dev.dispatch.engine.shard.worker.TurnResults;
+import dev.dispatch.engine.shard.worker.WorkerEntry;
 import dev.dispatch.engine.store.outbox.ApplyOutbox;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.sql.StoreException;
@@ -38,11 +49,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.ArgumentCaptor;
 import org.mockito.InOrder;
@@ -59,6 +72,7 @@ class CommitLoopTests {
     private final InstantSource clock = () -> Instant.ofEpochMilli(cluster.millis);
     private CommitLoop loop = loop(relay);
 
+    private int replicas = 1;
     private boolean readsFail;
     private boolean writesFail;
 
@@ -101,6 +115,43 @@ class CommitLoopTests {
 
         assertThat(cluster.shard().size()).isOne();
         verify(cluster.shards).announceLoad();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 590, true", "1, 610, true", "2, 590, true", "2, 610, false"})
+    void attemptsWaitForTheStoreAfterALossWithoutBackupsOrSoonAfterAnother(int replicas, int seconds, boolean waits) {
+        this.replicas = replicas;
+        enlistDue("Ada");
+        review();
+        loseShard();
+        assertThat(poll(TurnResults.of(List.of())).recordedAt() != 0).isEqualTo(replicas == 1);
+
+        cluster.millis += seconds * 1_000L;
+        loseShard();
+        enlistDue("Bob");
+        review();
+
+        assertThat(poll(TurnResults.of(List.of())).recordedAt() != 0).isEqualTo(waits);
+    }
+
+    @Test
+    void frequentTurnCountsAsUnsavedDuringAnOutage() {
+        enlistDue("Ada");
+        review();
+        WorkerEntry.Attempt attempt =
+                poll(TurnResults.of(List.of())).due().getFirst().entry().runningAttempt();
+        readsFail = true;
+        writesFail = true;
+        review();
+        assertThat(status.unsaved()).isZero();
+
+        Deadline soon = Deadline.planned(cluster.millis + 4_000, 1);
+        poll(TurnResults.of(List.of(new TurnResult(
+                "Ada", attempt.token(), attempt.turnKey(), new byte[] {'2'}, soon, "", COMPLETED, 1, null, 0, null))));
+        review();
+        review();
+
+        assertThat(status.unsaved()).isOne();
     }
 
     @Test
@@ -453,7 +504,7 @@ class CommitLoopTests {
                 outbox,
                 cluster.instances,
                 cluster.acknowledgments,
-                FakeCluster.unlimitedHeap(),
+                new HeapBudget(() -> completedFuture(new HeapUsage(Map.of(), List.of(), replicas)), () -> 0),
                 CrashCheck.NONE,
                 targets -> {},
                 status,
@@ -495,6 +546,27 @@ class CommitLoopTests {
 
     private void enlist(String name) {
         assertThat(FakeCluster.enlistCommand(name).run(cluster.shard())).isOne();
+    }
+
+    private void enlistDue(String name) {
+        NewWorker worker = new NewWorker(name, new byte[] {'1'}, Deadline.planned(cluster.millis, 1));
+        assertThat(cluster.shard().commands().enlist(UUID.randomUUID(), NewWorkers.of(List.of(worker)), cluster.millis))
+                .isOne();
+    }
+
+    private void loseShard() {
+        cluster.entry.setValue(null);
+        loop.requestReview();
+        review();
+        review();
+    }
+
+    private Poll.Answer poll(TurnResults results) {
+        Poll.Request request = TestPolls.request(Set.of(PROCESS), 10);
+        long firstToken = cluster.millis;
+        Poll poll = TestPolls.of(
+                PROCESS, cluster.millis, "web-1", request, firstToken, results, new long[0], cluster.permit.epoch());
+        return cluster.shard().poll(poll, mock());
     }
 
     private void review() {
