@@ -93,6 +93,10 @@ class StartIT {
                 new Visitor(url.getPort()).get("/api/centers", "X-Forwarded-Host", "unknown.example");
         assertThat(forwarded.statusCode()).isEqualTo(421);
 
+        String[] browser = {"Accept", "text/html", "Accept-Language", "en", "User-Agent", "Mozilla/5.0 (X11)"};
+        assertThat(new Visitor(port).get("/actuator/metrics", browser).body())
+                .contains("Log in on the page of this center");
+
         new CenterApi(url, PASSWORD).send("POST", "/api/heroes", "{\"name\": \"Batman\"}");
         await().untilAsserted(() -> assertThat(center.output().lines().map(new JsonMapper()::readTree))
                 .anySatisfy(line -> {

@@ -333,7 +333,13 @@ class SecurityConfiguration {
         response.setHeader(
                 HttpHeaders.WWW_AUTHENTICATE,
                 (BROWSER.matches(request) ? "X-Basic" : "Basic") + " realm=\"Dispatch\", charset=\"UTF-8\"");
-        response.sendError(HttpStatus.UNAUTHORIZED.value(), LoginController.LOGIN_NEEDED + ", using HTTP Basic");
+        if (isVisit(request)) { // the error page of a management server would drop the message
+            response.setStatus(HttpStatus.UNAUTHORIZED.value());
+            response.setContentType(MediaType.TEXT_PLAIN_VALUE);
+            response.getWriter().write("Log in on the page of this center, and then reload this address.");
+        } else {
+            response.sendError(HttpStatus.UNAUTHORIZED.value(), LoginController.LOGIN_NEEDED + ", using HTTP Basic");
+        }
     }
 
     /** Tells the reason only to the audit trail, because the reason can name settings and addresses. */
