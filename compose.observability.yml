@@ -6,14 +6,14 @@ services:
       DISPATCH_MONITORING_OPEN: "true"
 
   prometheus:
-    image: prom/prometheus:v3.5.0
+    image: prom/prometheus:v3.16.0
     ports:
       - 127.0.0.1:9090:9090
     volumes:
       - ./deploy/observability/prometheus:/etc/prometheus:ro
 
   grafana:
-    image: grafana/grafana:12.1.0
+    image: grafana/grafana:13.2.4
     environment:
       GF_AUTH_ANONYMOUS_ENABLED: "true"
       GF_SECURITY_ADMIN_PASSWORD: ${DISPATCH_PASSWORD:?}
