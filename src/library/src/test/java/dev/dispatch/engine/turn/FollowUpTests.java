@@ -15,7 +15,6 @@ import dev.dispatch.worker.Worker;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,7 +73,7 @@ class FollowUpTests {
             return call.proceed();
         });
         Worker<String> proxy = (Worker<String>)
-                new TurnRollbackInterceptor(Map.of()).postProcessAfterInitialization(factory.getProxy(), "notes");
+                new TurnRollbackInterceptor(List.of()).postProcessAfterInitialization(factory.getProxy(), "notes");
         loop.variant = kind ->
                 new WorkerKind<>("notes", () -> proxy, kind.codec(), kind.settings()).withMessages(kind.messages());
         loop.onMessage = turn -> {

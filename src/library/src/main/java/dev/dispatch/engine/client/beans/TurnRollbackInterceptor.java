@@ -2,12 +2,12 @@ package dev.dispatch.engine.client.beans;
 
 import dev.dispatch.engine.store.outbox.writer.CurrentTransaction;
 import dev.dispatch.engine.turn.CurrentTurn;
+import dev.dispatch.engine.turn.recurring.RecurringMethod;
 import dev.dispatch.worker.GiveUpHandler;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.aopalliance.aop.Advice;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -19,38 +19,33 @@ import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
-import org.springframework.beans.factory.aot.BeanRegistrationAotProcessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.beans.factory.support.BeanDefinitionRegistry;
-import org.springframework.beans.factory.support.RootBeanDefinition;
 
 /**
  * Undoes {@code finish}, {@code next} and {@code afterTurn} of a try that fails inside the proxy of a worker or a job.
  * Advice such as {@code @Retryable} catches that failure, so the engine sees only one attempt, which succeeds. The next
  * try also gets new copies of the state and the message. The transaction of a failed try {@linkplain FailedTurnRollback
  * rolls back}.
+ *
+ * <p>This processor has no order, so it runs after the processors that create proxies.
  */
 public final class TurnRollbackInterceptor implements BeanPostProcessor, AopInfrastructureBean {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
-    private final Map<String, List<String>> jobMethodsByBean;
+    private final List<RecurringMethod> jobs;
 
-    public TurnRollbackInterceptor(Map<String, List<String>> jobMethodsByBean) {
-        this.jobMethodsByBean = jobMethodsByBean;
-    }
-
-    /** Adds this processor without an order, so it runs after the processors that create proxies. */
-    static void register(BeanDefinitionRegistry registry, Map<String, List<String>> jobMethodsByBean) {
-        RootBeanDefinition definition = new RootBeanDefinition(
-                TurnRollbackInterceptor.class, () -> new TurnRollbackInterceptor(jobMethodsByBean));
-        // Ahead-of-time processing cannot generate code for a supplier
-        definition.setAttribute(BeanRegistrationAotProcessor.IGNORE_REGISTRATION_ATTRIBUTE, true);
-        registry.registerBeanDefinition("dispatchTurnSavepoints", definition);
+    public TurnRollbackInterceptor(List<RecurringMethod> jobs) {
+        this.jobs = jobs;
     }
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        List<String> methods = new ArrayList<>(jobMethodsByBean.getOrDefault(name, List.of()));
+        List<String> methods = new ArrayList<>();
+        for (RecurringMethod job : jobs) {
+            if (job.bean().equals(name)) {
+                methods.add(job.method().getName());
+            }
+        }
         if (bean instanceof Worker<?>) {
             methods.addAll(List.of("turn", "receive"));
         }

@@ -1,9 +1,6 @@
 package dev.dispatch.engine.client.beans;
 
 import static dev.dispatch.engine.turn.settings.LibrarySetting.RECURRING_KIND;
-import static java.util.stream.Collectors.groupingBy;
-import static java.util.stream.Collectors.mapping;
-import static java.util.stream.Collectors.toList;
 
 import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.StateCodec;
@@ -26,7 +23,6 @@ import io.micrometer.observation.ObservationRegistry;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -72,10 +68,7 @@ public record WorkersRegistrar(
             String kind = jobKind(environment, workers);
             targets.add(new KindSettings.Target(kind, false, List.of(RECURRING_KIND.byDefault())));
             jobs.forEach(job -> targets.add(job.target(environment)));
-            register(
-                    registry,
-                    "dispatchJobRegistry",
-                    new RootBeanDefinition(JobRegistry.class, () -> new JobRegistry(jobs, beans)));
+            register(registry, "dispatchJobRegistry", JobRegistry.class, () -> new JobRegistry(jobs, beans));
             // Beside other kinds, the jobs need their qualifier, so that Workers<?> stays unambiguous
             registerWorkers(
                     registry,
@@ -90,26 +83,23 @@ public record WorkersRegistrar(
         register(
                 registry,
                 "dispatch.giveUpCheck",
-                new RootBeanDefinition(GiveUpCheck.class, () -> new GiveUpCheck(beans, workers, settings.get())));
-        TurnRollbackInterceptor.register(registry, methodsByBean(jobs));
+                GiveUpCheck.class,
+                () -> new GiveUpCheck(beans, workers, settings.get()));
+        register(
+                registry,
+                "dispatchTurnSavepoints",
+                TurnRollbackInterceptor.class,
+                () -> new TurnRollbackInterceptor(jobs));
         if (CurrentTransaction.IS_SUPPORTED) {
             register(
                     registry,
                     "dispatch.transactionTracker",
-                    new RootBeanDefinition(TransactionTracker.class, () -> new TransactionTracker(beans)));
+                    TransactionTracker.class,
+                    () -> new TransactionTracker(beans));
         }
         if (!registry.containsBeanDefinition(DeclaredTypeCheck.BEAN)) { // a test slice has no auto-configuration
-            register(
-                    registry,
-                    DeclaredTypeCheck.BEAN,
-                    new RootBeanDefinition(DeclaredTypeCheck.class, () -> new DeclaredTypeCheck(beans)));
+            register(registry, DeclaredTypeCheck.BEAN, DeclaredTypeCheck.class, () -> new DeclaredTypeCheck(beans));
         }
-    }
-
-    private static Map<String, List<String>> methodsByBean(List<RecurringMethod> jobs) {
-        return jobs.stream()
-                .collect(groupingBy(
-                        RecurringMethod::bean, mapping(job -> job.method().getName(), toList())));
     }
 
     private void registerWorkers(
@@ -125,6 +115,10 @@ public record WorkersRegistrar(
         workers.addQualifier(new AutowireCandidateQualifier(Qualifier.class, name));
         String bean = name + "Workers";
         register(registry, registry.isBeanNameInUse(bean) ? "dispatch." + bean : bean, workers);
+    }
+
+    private static <T> void register(BeanDefinitionRegistry registry, String name, Class<T> type, Supplier<T> bean) {
+        register(registry, name, new RootBeanDefinition(type, bean));
     }
 
     private static void register(BeanDefinitionRegistry registry, String name, RootBeanDefinition definition) {
