@@ -90,14 +90,12 @@ final class KindDirectory {
     }
 
     /** The kinds whose Worker beans an instance has. */
-    static List<String> kindsOf(Member member) {
-        return names(member, MemberConfig.KINDS).stream()
-                .map(line -> line.split("\t", 2)[0])
-                .toList();
+    private static Stream<Description> kindsOf(Member member) {
+        return names(member, MemberConfig.KINDS).stream().map(Description::parse);
     }
 
     /** Cheaper than {@link #kindsOf}, because each kind asks this every few seconds. */
-    private static boolean hasKind(Member member, String kind) {
+    static boolean hasKind(Member member, String kind) {
         String lines = member.getAttributes().getOrDefault(MemberConfig.KINDS, "");
         return lines.startsWith(kind + "\t") || lines.contains("\n" + kind + "\t");
     }
@@ -141,8 +139,9 @@ final class KindDirectory {
         if (MemberConfig.isCallerOnly(other)) {
             return;
         }
-        kindsOf(cluster.getLocalMember()).stream()
-                .filter(kind -> !kindsOf(other).contains(kind))
+        kindsOf(cluster.getLocalMember())
+                .map(Description::name)
+                .filter(kind -> !hasKind(other, kind))
                 .forEach(kind -> log.warn(
                         "The instance at {} has no Worker bean {}; the turns of its share of these workers wait until it stops or is drained",
                         other.getAddress(),
@@ -192,11 +191,6 @@ final class KindDirectory {
     }
 
     private Stream<Description> foreignKinds(Member member) {
-        List<String> own = kindsOf(cluster.getLocalMember());
-        return member.getAttributes()
-                .getOrDefault(MemberConfig.KINDS, "")
-                .lines()
-                .map(Description::parse)
-                .filter(kind -> !own.contains(kind.name()));
+        return kindsOf(member).filter(kind -> !hasKind(cluster.getLocalMember(), kind.name()));
     }
 }

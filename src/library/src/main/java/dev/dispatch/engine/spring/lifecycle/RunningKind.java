@@ -256,7 +256,7 @@ public final class RunningKind {
     public Map<Integer, String> strandedShards() {
         return shards.all().stream()
                 .filter(key -> shards.owner(key)
-                        .filter(owner -> !KindDirectory.kindsOf(owner).contains(name()))
+                        .filter(owner -> !KindDirectory.hasKind(owner, name()))
                         .isPresent())
                 .collect(Collectors.toMap(key -> key, shards::ownerName));
     }
