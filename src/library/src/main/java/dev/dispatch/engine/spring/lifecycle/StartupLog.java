@@ -1,13 +1,12 @@
 package dev.dispatch.engine.spring.lifecycle;
 
+import dev.dispatch.engine.background.TaskThread;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.scheduling.support.TaskUtils;
 
 /** Logs at an interval what a slow start is doing. Thread-safe. */
 public final class StartupLog {
@@ -22,17 +21,12 @@ public final class StartupLog {
 
     /** Runs the steps on this thread. Another thread logs, because they can block in a driver or in Hazelcast. */
     public void during(Runnable steps) {
-        ScheduledExecutorService timer =
-                Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "dispatch-start-log"));
+        TaskThread timer = new TaskThread("dispatch-start-log-", true, TaskUtils.LOG_AND_SUPPRESS_ERROR_HANDLER);
         try {
-            var _ = timer.scheduleWithFixedDelay(
-                    () -> log.info("Still starting: {}", step.get()),
-                    interval.toMillis(),
-                    interval.toMillis(),
-                    TimeUnit.MILLISECONDS);
+            var _ = timer.repeat(() -> log.info("Still starting: {}", step.get()), interval, interval);
             steps.run();
         } finally {
-            timer.shutdown();
+            timer.stop();
         }
     }
 
