@@ -9,6 +9,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
+import org.springframework.scheduling.support.DelegatingErrorHandlingRunnable;
 import org.springframework.util.ErrorHandler;
 
 /**
@@ -59,12 +60,6 @@ public final class TaskThread implements Executor {
     }
 
     private Runnable reporting(Runnable task) {
-        return () -> {
-            try {
-                task.run();
-            } catch (Throwable failure) {
-                failures.handleError(failure);
-            }
-        };
+        return new DelegatingErrorHandlingRunnable(task, failures);
     }
 }
