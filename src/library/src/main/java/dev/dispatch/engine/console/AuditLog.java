@@ -8,7 +8,6 @@ import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.Principal;
 import java.util.HexFormat;
 import java.util.List;
@@ -19,6 +18,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.util.function.ThrowingSupplier;
 import org.springframework.web.servlet.function.ServerRequest;
 
 /** Logs who has changed what. States and the bodies of messages stay out of the log. */
@@ -61,12 +61,9 @@ final class AuditLog {
 
     /** Stands for the name of an erased worker, because a name can be personal data too. */
     static String hash(String name) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Each JDK must have SHA-256", e);
-        }
+        MessageDigest sha =
+                ThrowingSupplier.of(() -> MessageDigest.getInstance("SHA-256")).get();
+        return HexFormat.of().formatHex(sha.digest(name.getBytes(StandardCharsets.UTF_8)));
     }
 
     /**
