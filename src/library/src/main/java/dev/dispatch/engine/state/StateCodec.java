@@ -8,7 +8,6 @@ import dev.dispatch.engine.state.check.RoundTripDifference;
 import dev.dispatch.engine.state.exact.CustomMapping;
 import dev.dispatch.engine.state.exact.ExactDecimals;
 import dev.dispatch.engine.state.exact.ExactMapper;
-import dev.dispatch.engine.state.exact.FieldNameInspector;
 import dev.dispatch.engine.state.exact.ReadReport;
 import dev.dispatch.engine.state.unknown.UnknownFields;
 import dev.dispatch.worker.Workers;
@@ -72,7 +71,8 @@ public final class StateCodec<S> {
     StateCodec(ObjectMapper mapper, JavaType type, boolean isMessage) {
         this.noun = isMessage ? "message" : "state";
         CustomMapping custom = new CustomMapping(mapper);
-        this.exact = ExactMapper.from(mapper, type, fields, new FieldNameInspector(false), custom, !isMessage);
+        ExactMapper mappers = new ExactMapper(type, fields, custom, !isMessage);
+        this.exact = mappers.from(mapper, false);
         this.proven = new ProvenStates(exact, custom);
         this.type = type.getRawClass();
         this.fingerprint = SingletonSupplier.of(() -> TypeFingerprint.of(mapper.deserializationConfig(), type));
@@ -82,18 +82,11 @@ public final class StateCodec<S> {
         // Lazy, because for @JsonInclude(NON_DEFAULT) its serializer creates an instance of the class
         this.applicationWriter =
                 SingletonSupplier.of(() -> mapper.writerFor(type).without(SerializationFeature.INDENT_OUTPUT));
-        this.filteringWriter = SingletonSupplier.of(() -> ExactMapper.from(
-                        ComputedGetterFilter.addTo(mapper),
-                        type,
-                        fields,
-                        new FieldNameInspector(false),
-                        custom,
-                        !isMessage)
-                .writerFor(type));
+        this.filteringWriter = SingletonSupplier.of(
+                () -> mappers.from(ComputedGetterFilter.addTo(mapper), false).writerFor(type));
         this.reader = exact.readerFor(type);
-        this.nameCheckingReader = SingletonSupplier.of(
-                () -> ExactMapper.from(mapper, type, fields, new FieldNameInspector(true), custom, !isMessage)
-                        .readerFor(type));
+        this.nameCheckingReader =
+                SingletonSupplier.of(() -> mappers.from(mapper, true).readerFor(type));
     }
 
     /** A text that differs between two versions of the application if their states have different fields. */

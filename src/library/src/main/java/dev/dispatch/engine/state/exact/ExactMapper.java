@@ -29,27 +29,18 @@ import tools.jackson.databind.ser.ValueSerializerModifier;
 
 /**
  * Derives a mapper that loses nothing from the application's mapper. It still reads whatever that mapper has written.
+ *
+ * @param fields sees the properties of each class that the mapper writes
+ * @param readsDefaults whether the mapper reads an unknown constant or a null primitive as a default, if the
+ *     application has asked for that. This suits a state, which keeps the stored value. A message is handled only once,
+ *     so it waits
  */
-public final class ExactMapper {
+public record ExactMapper(JavaType state, ValueSerializerModifier fields, CustomMapping custom, boolean readsDefaults) {
     private static final JsonInclude.Value ALWAYS =
             JsonInclude.Value.construct(JsonInclude.Include.ALWAYS, JsonInclude.Include.ALWAYS);
 
-    private ExactMapper() {}
-
-    /**
-     * With {@code readsDefaults}, the mapper reads an unknown constant or a null primitive as a default, if the
-     * application has asked for that. This suits a state, which keeps the stored value. A message is handled only once,
-     * so it waits.
-     *
-     * @param fields sees the properties of each class that the mapper writes
-     */
-    public static ObjectMapper from(
-            ObjectMapper application,
-            JavaType state,
-            ValueSerializerModifier fields,
-            FieldNameInspector names,
-            CustomMapping custom,
-            boolean readsDefaults) {
+    /** With {@code checksAllNames}, the mapper inspects the names of every object that it reads, which is slow. */
+    public ObjectMapper from(ObjectMapper application, boolean checksAllNames) {
         MapperBuilder<?, ?> mapper = application.rebuild();
         custom.watch(mapper);
         LossDetector losses = new LossDetector(
@@ -73,7 +64,7 @@ public final class ExactMapper {
                         .addSerializerModifier(new ExactZones.Writing())
                         .addDeserializerModifier(losses) // wraps the following ones
                         .addDeserializerModifier(new ExactZones.Reading())
-                        .addDeserializerModifier(names);
+                        .addDeserializerModifier(new FieldNameInspector(checksAllNames));
                 if (!readsDefaults) {
                     mapper.disable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE);
                 }

@@ -33,14 +33,14 @@ import tools.jackson.databind.util.TokenBuffer;
  * Looks at the names in a JSON object before its class reads it: drops stale aliases, and reports to
  * {@link ReadReport}.
  */
-public final class FieldNameInspector extends ValueDeserializerModifier {
+final class FieldNameInspector extends ValueDeserializerModifier {
     /**
      * If false, only classes with aliases, an any-setter or unwrapped values are checked. Jackson itself reports the
      * unknown fields of other classes.
      */
     private final boolean checksEveryClass;
 
-    public FieldNameInspector(boolean checksEveryClass) {
+    FieldNameInspector(boolean checksEveryClass) {
         this.checksEveryClass = checksEveryClass;
     }
 
