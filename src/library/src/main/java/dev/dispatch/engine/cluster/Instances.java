@@ -100,11 +100,6 @@ public class Instances {
                 .toList();
     }
 
-    /** The latest status of each instance that is in the cluster, or was within the last minute. */
-    public Stream<Instance> known() {
-        return statuses.values().stream();
-    }
-
     /** The members that are present, leaving or drained, as seen by this instance. */
     public MembershipView membershipView() {
         Set<UUID> present = ids();
