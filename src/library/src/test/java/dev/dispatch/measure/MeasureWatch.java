@@ -129,7 +129,7 @@ public final class MeasureWatch {
         phase("watched", names);
         watches.forEach(WorkerWatch::close);
         phase("not watched", names);
-        shards.terminate(UUID.randomUUID(), Selection.ALL, System.currentTimeMillis());
+        shards.terminate(UUID.randomUUID(), Selection.ALL);
     }
 
     private void onChange(Status<Lot> lot) {

@@ -36,8 +36,7 @@ record MessageBugs(WorkerSimulation world) {
                 send.message(),
                 send.initial(),
                 send.key(),
-                world.bug == PlantedBug.SEND_IGNORES_LIMIT ? Integer.MAX_VALUE : send.limit(),
-                send.now());
+                world.bug == PlantedBug.SEND_IGNORES_LIMIT ? Integer.MAX_VALUE : send.limit());
     }
 
     /** Replaces what the backup runs after the owner has run this command. */
@@ -46,8 +45,9 @@ record MessageBugs(WorkerSimulation world) {
             @Nullable EntryProcessor<Integer, Shard, R> replay, Object command) {
         return world.bug == PlantedBug.BACKUP_CHECKS_LIMIT
                         && (Object) replay instanceof ShardCommand.Timed<?> timed
+                        && !timed.isAwaited()
                         && timed.command() instanceof SendCommand.Accept
-                ? (EntryProcessor<Integer, Shard, R>) command
+                ? new ShardCommand.Timed<>((ShardCommand<R>) command, timed.wallTime(), timed.clusterTime(), false)
                 : replay;
     }
 

@@ -207,8 +207,7 @@ enum PlantedBug {
                 worker == null ? 0 : worker.entry().revision(),
                 update.state(),
                 update.change(),
-                update.next(),
-                update.now());
+                update.next());
     }
 
     private SaveCommand<SaveCommand.Compared> tamper(SaveCommand.Compare compare, Shard shard) {

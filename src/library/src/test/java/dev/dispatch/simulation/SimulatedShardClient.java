@@ -93,12 +93,7 @@ final class SimulatedShardClient implements KindConnection<State> {
 
     @Override
     public Reply awaitReply(Function<Message.Caller, Message> send, Duration timeout, CallerLimit.Wait wait) {
-        return new ReplyWaiter(
-                        this,
-                        instance.client,
-                        instance.acknowledgments,
-                        instance.clock,
-                        () -> new SimulatedAnswer<>(instance))
+        return new ReplyWaiter(this, instance.client, instance.acknowledgments, () -> new SimulatedAnswer<>(instance))
                 .await(send, timeout, wait);
     }
 

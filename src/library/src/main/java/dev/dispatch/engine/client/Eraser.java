@@ -5,7 +5,6 @@ import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.shard.query.NameFilter;
 import dev.dispatch.engine.shard.query.Selection;
 import dev.dispatch.worker.WorkersUnavailableException;
-import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +24,7 @@ import java.util.stream.Gatherers;
  * Idempotency keys are deleted by a scan, because an index on their names would slow down each message. A query by more
  * than names also scans before it erases the workers, because a retry could not find their names afterwards.
  */
-record Eraser(KindConnection<?> shards, InstantSource clock) {
+record Eraser(KindConnection<?> shards) {
     /** Erases one name, without looking for what is kept under it. */
     void erase(String name) {
         var _ = askingForRetry("'" + name + "'", () -> erase(Selection.of(name), Set.of(name), true, Set.of()));
@@ -89,7 +88,7 @@ record Eraser(KindConnection<?> shards, InstantSource clock) {
                     .flatMap(name -> followUps.getOrDefault(name, List.of()).stream())
                     .toList();
             return new WorkerCommand.EraseWorkers(
-                    UUID.randomUUID(), shards.kind().name(), part, ids, clock.millis());
+                    UUID.randomUUID(), shards.kind().name(), part, ids);
         });
         return erased == names.size() ? spared : namesakes(page); // a worker has changed meanwhile
     }

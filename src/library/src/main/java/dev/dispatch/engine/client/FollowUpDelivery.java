@@ -74,7 +74,7 @@ public record FollowUpDelivery(
             List<KeyCheck> checks = batches.unchecked().stream()
                     .map(each -> client.store().checkKey(each, 0))
                     .toList();
-            client.execute(Map.of(key, new MessageCommand.Settle(ids, checks, clock.millis())));
+            client.execute(Map.of(key, new MessageCommand.Settle(ids, checks)));
             return Progress.ADVANCED;
         }
         if (batches != null && !batches.awaitingSuccessor().isEmpty()) {
@@ -136,7 +136,7 @@ public record FollowUpDelivery(
         for (Message first : firstMessages) {
             KeyCheck key = first.key() == null ? KeyCheck.NONE : client.store().checkKey(first, 0);
             NewWorker successor = client.kind().successor(first.name(), clock.millis());
-            client.change(first.name(), new MessageCommand.PassOn(first, key, successor, clock.millis()));
+            client.change(first.name(), new MessageCommand.PassOn(first, key, successor));
         }
         return Progress.ADVANCED;
     }
@@ -170,8 +170,7 @@ public record FollowUpDelivery(
                 : client.kind().settings().maxMessages();
         try {
             return client.change(
-                    first.name(),
-                    new FollowUpCommand.Apply(batch.followUps(), replacement(client, first), limit, clock.millis()));
+                    first.name(), new FollowUpCommand.Apply(batch.followUps(), replacement(client, first), limit));
         } catch (WorkersUnavailableException e) {
             log.debug(
                     "Could not apply the changes of afterTurn to {} ({}); retrying",

@@ -130,7 +130,7 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
                 context,
                 client,
                 KindStore.of(this, context, workers.clock),
-                new ReplyWaiter(this, client, context.acknowledgments(), workers.clock, CompletableFuture::new),
+                new ReplyWaiter(this, client, context.acknowledgments(), CompletableFuture::new),
                 setup,
                 new WatchPoller(kind.name(), workers.watches, client));
     }

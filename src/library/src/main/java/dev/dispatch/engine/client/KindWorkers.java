@@ -95,7 +95,7 @@ public class KindWorkers<S> implements Workers<S> {
         this.encoder = new WorkerEncoder<>(kind);
         this.enlistments = new Enlistments<>(encoder, shards, clock);
         this.updater = new StateUpdater<>(encoder, shards, clock);
-        this.eraser = new Eraser(shards, clock);
+        this.eraser = new Eraser(shards);
         this.onCommit = new KindOnCommit<>(this);
         this.watches = new Watches(kind.name(), shards, shards::pollWatches);
         this.rules = new CallerRules(shards);
@@ -215,7 +215,7 @@ public class KindWorkers<S> implements Workers<S> {
 
     private SendResult offer(Message message, @Nullable NewWorker initial, KeyCheck key) {
         int limit = kind.settings().maxMessages();
-        SendCommand send = new SendCommand.Send(UUID.randomUUID(), message, initial, key, limit, clock.millis());
+        SendCommand send = new SendCommand.Send(UUID.randomUUID(), message, initial, key, limit);
         return shards.change(message.name(), send);
     }
 
@@ -237,7 +237,7 @@ public class KindWorkers<S> implements Workers<S> {
                 key = deferCheck(message, e);
             }
         }
-        shards.change(message.name(), new MessageCommand.Forward(message, initial, key, clock.millis()));
+        shards.change(message.name(), new MessageCommand.Forward(message, initial, key));
     }
 
     /** The shard keeps a message whose key could not be checked, and creates its worker once the store answers. */
@@ -291,8 +291,7 @@ public class KindWorkers<S> implements Workers<S> {
 
     @Override
     public boolean terminate(String name) {
-        return rules.apply(
-                Operation.TERMINATE, _ -> shards.terminate(UUID.randomUUID(), named(name), clock.millis()) > 0);
+        return rules.apply(Operation.TERMINATE, _ -> shards.terminate(UUID.randomUUID(), named(name)) > 0);
     }
 
     @Override
@@ -300,7 +299,7 @@ public class KindWorkers<S> implements Workers<S> {
         return rules.apply(
                 Operation.TERMINATE_ALL,
                 _ -> shards.terminate(
-                        UUID.randomUUID(), shards.finder().forChange(queries().selection(query)), clock.millis()));
+                        UUID.randomUUID(), shards.finder().forChange(queries().selection(query))));
     }
 
     @Override
@@ -322,9 +321,7 @@ public class KindWorkers<S> implements Workers<S> {
     }
 
     private boolean control(String name, CommandHandler.Control control) {
-        return shards.change(
-                        named(name),
-                        part -> new WorkerCommand.ControlWorkers(UUID.randomUUID(), part, control, clock.millis()))
+        return shards.change(named(name), part -> new WorkerCommand.ControlWorkers(UUID.randomUUID(), part, control))
                 > 0;
     }
 

@@ -11,7 +11,6 @@ import dev.dispatch.engine.shard.save.Acknowledgment;
 import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -34,7 +33,6 @@ public record ReplyWaiter(
         ShardClient shards,
         ReplicatingClient client,
         Acknowledgments acknowledgments,
-        InstantSource clock,
         Supplier<CompletableFuture<Acknowledgment>> futures) {
 
     /** Well below the time for which a shard keeps a reply. */
@@ -113,8 +111,7 @@ public record ReplyWaiter(
         try {
             return shards.change(
                     message.name(),
-                    new MessageCommand.ClaimReply(
-                            UUID.randomUUID(), message.name(), message.id(), reply.token(), clock.millis()));
+                    new MessageCommand.ClaimReply(UUID.randomUUID(), message.name(), message.id(), reply.token()));
         } catch (WorkersUnavailableException e) {
             // The claim may have removed the dead letter, so the caller must learn of a failure
             String outcome = reply.isFailure() ? "failure (" + reply.failure() + ")" : "success";

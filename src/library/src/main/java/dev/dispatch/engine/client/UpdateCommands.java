@@ -86,9 +86,9 @@ record UpdateCommands<S>(WorkerKind<S> kind, InstantSource clock) {
         }
     }
 
-    private UpdateCommand.UpdateWorker command(
+    private static UpdateCommand.UpdateWorker command(
             UUID id, WorkerSnapshot worker, byte[] json, StateChange change, Deadline next) {
         return new UpdateCommand.UpdateWorker(
-                id, worker.name(), worker.enlistedAt(), worker.entry().revision(), json, change, next, clock.millis());
+                id, worker.name(), worker.enlistedAt(), worker.entry().revision(), json, change, next);
     }
 }

@@ -135,12 +135,11 @@ record ActionsController(KindLookup kinds) {
 
     private static int change(KindClient<?> kind, String action, Selection selection) {
         UUID command = UUID.randomUUID();
-        long now = System.currentTimeMillis();
         if (action.equals("terminate")) {
-            return kind.terminate(command, selection, now);
+            return kind.terminate(command, selection);
         }
         var control = CommandHandler.Control.valueOf(action.toUpperCase(Locale.ROOT));
-        return kind.change(selection, part -> new WorkerCommand.ControlWorkers(command, part, control, now));
+        return kind.change(selection, part -> new WorkerCommand.ControlWorkers(command, part, control));
     }
 
     /**

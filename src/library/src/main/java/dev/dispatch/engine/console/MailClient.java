@@ -181,8 +181,7 @@ record MailClient(
                 .flatMap(each -> initial.apply(each.name()).stream())
                 .toList();
         created.forEach(worker -> shards.reserve(worker.heapBytes()));
-        return shards.change(Map.of(
-                key, new MailCommand.Retry(UUID.randomUUID(), messages, created, limit, System.currentTimeMillis())));
+        return shards.change(Map.of(key, new MailCommand.Retry(UUID.randomUUID(), messages, created, limit)));
     }
 
     Outcome discard(MessageSelection selection) {
@@ -193,8 +192,7 @@ record MailClient(
             if (!all.isEmpty()) {
                 MessageSelection part = visiblePart(selection, shard.getKey())
                         .withNames(all.stream().map(Recipient::name).toList());
-                commands.put(
-                        shard.getKey(), new MailCommand.Discard(UUID.randomUUID(), part, System.currentTimeMillis()));
+                commands.put(shard.getKey(), new MailCommand.Discard(UUID.randomUUID(), part));
                 selected += all.stream().mapToInt(Recipient::messages).sum();
             }
         }

@@ -232,7 +232,10 @@ public final class ManualShard<S> implements KindConnection<S> {
         if (!shard.isServedBy(PROCESS)) {
             poll(0, List.of()); // a shard collects events only for a watcher
         }
-        return commands.values().stream().<A>map(command -> command.run(shard)).toList();
+        long now = clock.now().toEpochMilli();
+        return commands.values().stream()
+                .<A>map(command -> command.run(shard, now))
+                .toList();
     }
 
     @Override

@@ -18,7 +18,6 @@ import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.testing.TestSettings;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -46,7 +45,7 @@ class ReplyWaiterTests {
                 null,
                 cluster::nanos,
                 cluster::park);
-        return new ReplyWaiter(shards, client, cluster.acknowledgments, () -> Instant.EPOCH, cluster::newFuture)
+        return new ReplyWaiter(shards, client, cluster.acknowledgments, cluster::newFuture)
                 .await(
                         given -> {
                             cluster.acknowledgments.receive(List.of(pushed));

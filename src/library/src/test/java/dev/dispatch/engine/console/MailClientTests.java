@@ -101,9 +101,9 @@ class MailClientTests {
         public <A> List<A> execute(Map<Integer, ? extends ShardCommand<A>> commands) {
             ShardCommand<A> command = Objects.requireNonNull(commands.get(0));
             beforeCommand.run();
-            command.run(shard);
+            command.run(shard, System.currentTimeMillis());
             betweenCopies.run();
-            return List.of(command.run(shard));
+            return List.of(command.run(shard, System.currentTimeMillis()));
         }
 
         @Override

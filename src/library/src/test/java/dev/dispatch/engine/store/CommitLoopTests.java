@@ -545,7 +545,7 @@ class CommitLoopTests {
     }
 
     private void enlist(String name) {
-        assertThat(FakeCluster.enlistCommand(name).run(cluster.shard())).isOne();
+        assertThat(FakeCluster.enlistCommand(name).run(cluster.shard(), 1)).isOne();
     }
 
     private void enlistDue(String name) {

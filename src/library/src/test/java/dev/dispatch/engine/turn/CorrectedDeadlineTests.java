@@ -59,7 +59,7 @@ class CorrectedDeadlineTests {
         when(shards.change(anyMap()))
                 .then(call -> Objects.requireNonNull(call.<Map<Integer, ShardCommand<Integer>>>getArgument(0)
                                 .get(LoopFixture.SHARD))
-                        .run(loop.shard));
+                        .run(loop.shard, loop.now));
     }
 
     private void use(String schedule) {

@@ -314,7 +314,7 @@ class MessageTurnTests {
                         .values()
                         .iterator()
                         .next()
-                        .run(loop.shard));
+                        .run(loop.shard, loop.now));
         ScheduleReview<String> review =
                 new ScheduleReview<>(loop.kind(), shards, new WallClock(() -> Instant.ofEpochMilli(loop.now)));
         UUID self = UUID.randomUUID();

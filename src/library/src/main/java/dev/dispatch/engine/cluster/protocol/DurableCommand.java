@@ -78,7 +78,7 @@ public final class DurableCommand
     private final transient Request request;
     private transient volatile @Nullable Committer committer;
     private transient volatile @Nullable OwnerClocks clocks;
-    private transient volatile @Nullable ShardCommand<?> backupCommand;
+    private transient volatile ShardCommand.@Nullable Timed<?> backupCommand;
     private transient volatile boolean awaitsSave;
     private transient volatile boolean isDeferred;
 
@@ -150,7 +150,7 @@ public final class DurableCommand
         if (!request.command().awaitsStore()) {
             return ran(Status.REPLICATED, execute(command, shard));
         }
-        int answer = execute(new ShardCommand.Awaited<>(command), shard);
+        int answer = execute(command.awaited(), shard);
         if (isConflict(request.command(), answer)) {
             return ran(Status.REPLICATED, answer);
         }
@@ -183,10 +183,10 @@ public final class DurableCommand
         return instances.self().state() == Instance.State.LEAVING && instances.isCallerOnly(request.caller());
     }
 
-    private <A> int execute(ShardCommand<A> command, Shard shard) {
-        A answer = command.run(shard);
-        backupCommand = command.forBackups(answer);
-        return command.answers().encode(answer);
+    private <A> int execute(ShardCommand.Timed<A> timed, Shard shard) {
+        A answer = timed.run(shard);
+        backupCommand = timed.forBackups(answer);
+        return timed.command().answers().encode(answer);
     }
 
     private static <A> boolean isConflict(ShardCommand<A> command, int answer) {

@@ -90,7 +90,7 @@ public sealed interface FollowUpCommand extends ShardCommand<Integer> {
         }
 
         @Override
-        public Integer run(Shard shard) {
+        public Integer run(Shard shard, long now) {
             int missing = 0;
             for (int i = 0; i < createdAt.length; i++) {
                 FollowUp present = shard.mail().followUps().find(ids.get(i));
@@ -108,22 +108,16 @@ public sealed interface FollowUpCommand extends ShardCommand<Integer> {
      * @param replacement the command for a put whose worker exists; else null
      * @param limit of the mailbox
      */
-    record Apply(List<FollowUp> followUps, @Nullable UpdateWorker replacement, int limit, long now)
-            implements FollowUpCommand {
+    record Apply(List<FollowUp> followUps, @Nullable UpdateWorker replacement, int limit) implements FollowUpCommand {
         @Override
-        public Apply at(long ownerTime) {
-            return new Apply(followUps, replacement == null ? null : replacement.at(ownerTime), limit, ownerTime);
-        }
-
-        @Override
-        public Integer run(Shard shard) {
+        public Integer run(Shard shard, long now) {
             int done = 0;
             for (FollowUp followUp : followUps) {
                 // After the receipt is forgotten, the processed command still stops a late copy
                 FollowUps target = shard.mail().followUps();
                 boolean isNew = !target.hasReceipt(followUp)
                         && shard.processedCommands().answerTo(followUp.id()) == null;
-                if (isNew && !tryOn(shard, followUp)) {
+                if (isNew && !tryOn(shard, followUp, now)) {
                     break;
                 }
                 shard.processedCommands().record(followUp.id(), 1);
@@ -133,7 +127,7 @@ public sealed interface FollowUpCommand extends ShardCommand<Integer> {
             return done;
         }
 
-        private boolean tryOn(Shard shard, FollowUp followUp) {
+        private boolean tryOn(Shard shard, FollowUp followUp, long now) {
             OutboxRow row = followUp.row();
             Selection target = Selection.of(row.name());
             switch (row.operation()) {
@@ -143,11 +137,11 @@ public sealed interface FollowUpCommand extends ShardCommand<Integer> {
                 }
                 case PUT -> {
                     if (shard.find(row.name()) != null) {
-                        return replacement != null && !replacement.isConflict(replacement.run(shard));
+                        return replacement != null && !replacement.isConflict(replacement.run(shard, now));
                     }
-                    enlist(shard, followUp);
+                    enlist(shard, followUp, now);
                 }
-                case ENLIST -> enlist(shard, followUp);
+                case ENLIST -> enlist(shard, followUp, now);
                 case RUN, PAUSE, RESUME ->
                     shard.commands()
                             .control(
@@ -161,7 +155,7 @@ public sealed interface FollowUpCommand extends ShardCommand<Integer> {
             return true;
         }
 
-        private void enlist(Shard shard, FollowUp followUp) {
+        private static void enlist(Shard shard, FollowUp followUp, long now) {
             shard.commands()
                     .enlist(
                             followUp.id(),
@@ -175,7 +169,7 @@ public sealed interface FollowUpCommand extends ShardCommand<Integer> {
         public ShardCommand<?> forBackups(Integer done) {
             return done == 0 && replacement != null
                     ? replacement.forBackups(CommandHandler.UpdateResult.OUTDATED)
-                    : new Apply(List.copyOf(followUps.subList(0, done)), replacement, Integer.MAX_VALUE, now);
+                    : new Apply(List.copyOf(followUps.subList(0, done)), replacement, Integer.MAX_VALUE);
         }
     }
 
@@ -191,7 +185,7 @@ public sealed interface FollowUpCommand extends ShardCommand<Integer> {
     record Confirm(List<UUID> ids) implements FollowUpCommand {
 
         @Override
-        public Integer run(Shard shard) {
+        public Integer run(Shard shard, long now) {
             ids.forEach(shard.mail().followUps()::remove);
             return ids.size();
         }
@@ -207,7 +201,7 @@ public sealed interface FollowUpCommand extends ShardCommand<Integer> {
         }
 
         @Override
-        public Integer run(Shard shard) {
+        public Integer run(Shard shard, long now) {
             for (int i = 0; i < ids.size(); i++) {
                 shard.mail().followUps().removeReceipt(names.get(i), ids.get(i));
             }

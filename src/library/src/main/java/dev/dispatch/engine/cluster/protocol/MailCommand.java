@@ -16,15 +16,9 @@ public sealed interface MailCommand extends ShardCommand<Integer> {
         return AnswerCodec.COUNT;
     }
 
-    record Retry(UUID command, List<Message> messages, List<NewWorker> initial, int limit, long now)
-            implements MailCommand {
+    record Retry(UUID command, List<Message> messages, List<NewWorker> initial, int limit) implements MailCommand {
         @Override
-        public Retry at(long ownerTime) {
-            return new Retry(command, messages, initial, limit, ownerTime);
-        }
-
-        @Override
-        public Integer run(Shard shard) {
+        public Integer run(Shard shard, long now) {
             return shard.processedCommands()
                     .once(command, () -> shard.mailOperations().retry(messages, initial, limit, now));
         }
@@ -35,14 +29,9 @@ public sealed interface MailCommand extends ShardCommand<Integer> {
         }
     }
 
-    record Discard(UUID command, MessageSelection selection, long now) implements MailCommand {
+    record Discard(UUID command, MessageSelection selection) implements MailCommand {
         @Override
-        public Discard at(long ownerTime) {
-            return new Discard(command, selection, ownerTime);
-        }
-
-        @Override
-        public Integer run(Shard shard) {
+        public Integer run(Shard shard, long now) {
             return shard.processedCommands()
                     .once(command, () -> shard.mailOperations().discard(selection, now));
         }

@@ -16,7 +16,7 @@ public final class MemoryCommand implements EntryProcessor<Integer, Shard, @Null
 
     private final transient ShardCommand<?> command;
     private transient volatile @Nullable OwnerClocks clocks;
-    private transient volatile @Nullable ShardCommand<?> backupCommand;
+    private transient volatile ShardCommand.@Nullable Timed<?> backupCommand;
 
     public MemoryCommand(ShardCommand<?> command) {
         this.command = command;
@@ -39,10 +39,10 @@ public final class MemoryCommand implements EntryProcessor<Integer, Shard, @Null
         return owner == null || shard == null ? null : execute(owner.stamp(command), shard);
     }
 
-    private <A> int execute(ShardCommand<A> timed, Shard shard) {
+    private <A> int execute(ShardCommand.Timed<A> timed, Shard shard) {
         A answer = timed.run(shard);
         backupCommand = timed.forBackups(answer);
-        return timed.answers().encode(answer);
+        return timed.command().answers().encode(answer);
     }
 
     @Override

@@ -26,14 +26,9 @@ public sealed interface MessageCommand extends ShardCommand<Boolean> {
      * Sends a message that has no outbox to wait in, so it may exceed the limit of the mailbox; see
      * {@link ShardMail#forward}.
      */
-    record Forward(Message message, @Nullable NewWorker initial, KeyCheck key, long now) implements MessageCommand {
+    record Forward(Message message, @Nullable NewWorker initial, KeyCheck key) implements MessageCommand {
         @Override
-        public Forward at(long ownerTime) {
-            return new Forward(message, initial, key, ownerTime);
-        }
-
-        @Override
-        public Boolean run(Shard shard) {
+        public Boolean run(Shard shard, long now) {
             return shard.processedCommands()
                     .once(
                             message.id(),
@@ -48,14 +43,9 @@ public sealed interface MessageCommand extends ShardCommand<Boolean> {
     }
 
     /** Brings one check for each of these messages; see {@link ShardMail#settle}. */
-    record Settle(List<UUID> messages, List<KeyCheck> keys, long now) implements MessageCommand {
+    record Settle(List<UUID> messages, List<KeyCheck> keys) implements MessageCommand {
         @Override
-        public Settle at(long ownerTime) {
-            return new Settle(messages, keys, ownerTime);
-        }
-
-        @Override
-        public Boolean run(Shard shard) {
+        public Boolean run(Shard shard, long now) {
             for (int i = 0; i < messages.size(); i++) {
                 shard.mail().settle(messages.get(i), keys.get(i), now);
             }
@@ -66,24 +56,19 @@ public sealed interface MessageCommand extends ShardCommand<Boolean> {
     /**
      * Brings the check of a message that waits for the successor of its finished worker; see {@link ShardMail#passOn}.
      */
-    record PassOn(Message checked, KeyCheck key, @Nullable NewWorker successor, long now) implements MessageCommand {
+    record PassOn(Message checked, KeyCheck key, @Nullable NewWorker successor) implements MessageCommand {
         @Override
-        public PassOn at(long ownerTime) {
-            return new PassOn(checked, key, successor, ownerTime);
-        }
-
-        @Override
-        public Boolean run(Shard shard) {
+        public Boolean run(Shard shard, long now) {
             shard.mail().passOn(checked, key, successor, now);
             return true;
         }
     }
 
     /** See {@link ShardMail#claim}. */
-    record ClaimReply(UUID command, String name, UUID message, long token, long now) implements MessageCommand {
+    record ClaimReply(UUID command, String name, UUID message, long token) implements MessageCommand {
 
         @Override
-        public Boolean run(Shard shard) {
+        public Boolean run(Shard shard, long now) {
             return shard.processedCommands()
                     .once(command, answers(), () -> shard.mail().claim(message, token));
         }

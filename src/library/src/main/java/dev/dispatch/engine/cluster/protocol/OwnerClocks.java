@@ -24,7 +24,6 @@ public record OwnerClocks(InstantSource wall, InstantSource cluster) {
 
     /** Gives a command the present times, so that the backups replay it alike. */
     <A> ShardCommand.Timed<A> stamp(ShardCommand<A> command) {
-        long now = wall.millis();
-        return new ShardCommand.Timed<>(command.at(now), now, cluster.millis());
+        return new ShardCommand.Timed<>(command, wall.millis(), cluster.millis(), false);
     }
 }

@@ -19,15 +19,10 @@ public sealed interface SendCommand extends ShardCommand<SendResult> {
     }
 
     /** See {@link ShardMail#send}. A refusal is remembered too, so a late copy cannot overturn it. */
-    record Send(UUID command, Message message, @Nullable NewWorker initial, KeyCheck key, int limit, long now)
+    record Send(UUID command, Message message, @Nullable NewWorker initial, KeyCheck key, int limit)
             implements SendCommand {
         @Override
-        public Send at(long ownerTime) {
-            return new Send(command, message, initial, key, limit, ownerTime);
-        }
-
-        @Override
-        public SendResult run(Shard shard) {
+        public SendResult run(Shard shard, long now) {
             return shard.processedCommands()
                     .once(command, answers(), () -> shard.mail().send(message, initial, key, limit, now));
         }
@@ -49,9 +44,7 @@ public sealed interface SendCommand extends ShardCommand<SendResult> {
 
         @Override
         public ShardCommand<?> forBackups(SendResult answer) {
-            return isConflict(answer)
-                    ? new Refuse(command, answer, now)
-                    : new Accept(command, message, initial, key, now);
+            return isConflict(answer) ? new Refuse(command, answer) : new Accept(command, message, initial, key);
         }
     }
 
@@ -59,11 +52,10 @@ public sealed interface SendCommand extends ShardCommand<SendResult> {
      * Replays a {@link Send} that the owner has accepted. A backup that has missed a change might see a full mailbox or
      * no worker, and drop the message.
      */
-    record Accept(UUID command, Message message, @Nullable NewWorker initial, KeyCheck key, long now)
-            implements SendCommand {
+    record Accept(UUID command, Message message, @Nullable NewWorker initial, KeyCheck key) implements SendCommand {
 
         @Override
-        public SendResult run(Shard shard) {
+        public SendResult run(Shard shard, long now) {
             return shard.processedCommands().once(command, answers(), () -> {
                 shard.mail().forward(message, initial, key, Integer.MAX_VALUE, now);
                 return SendResult.ACCEPTED;
@@ -74,10 +66,10 @@ public sealed interface SendCommand extends ShardCommand<SendResult> {
     /**
      * Replays a {@link Send} that the owner has refused. A backup that has missed a change might accept the message.
      */
-    record Refuse(UUID command, SendResult answer, long now) implements SendCommand {
+    record Refuse(UUID command, SendResult answer) implements SendCommand {
 
         @Override
-        public SendResult run(Shard shard) {
+        public SendResult run(Shard shard, long now) {
             return shard.processedCommands().once(command, answers(), () -> answer);
         }
     }

@@ -10,15 +10,16 @@ import java.util.function.Predicate;
  *
  * @param <R> the answer
  */
-public sealed interface ShardCommand<R> extends ShardOperation<R>
-        permits WorkerCommand,
-                UpdateCommand,
-                SendCommand,
-                MessageCommand,
-                MailCommand,
-                FollowUpCommand,
-                ShardCommand.Timed,
-                ShardCommand.Awaited {
+public sealed interface ShardCommand<R>
+        permits WorkerCommand, UpdateCommand, SendCommand, MessageCommand, MailCommand, FollowUpCommand {
+    /**
+     * Changes a shard, by the rules of {@link ShardOperation}.
+     *
+     * @param now the wall clock of the owner, in epoch milliseconds. A command that makes something due needs that
+     *     clock, because the caller's may differ
+     */
+    R run(Shard shard, long now);
+
     AnswerCodec<R> answers();
 
     /** The names that a call with this command is about. The call fails if the store rejects one of these workers. */
@@ -47,47 +48,28 @@ public sealed interface ShardCommand<R> extends ShardOperation<R>
     }
 
     /**
-     * This command with the wall clock of the owner. A command that makes something due needs that, because the
-     * caller's clock may differ.
+     * A command with the times at which its owner has run it; see {@link Shard#setTime}. The backups replay it.
+     *
+     * @param isAwaited whether the caller waits for the store, so that the turns of its workers wait for that save too
      */
-    default ShardCommand<R> at(long ownerTime) {
-        return this;
-    }
-
-    /** A command with the times at which its owner has run it; see {@link Shard#setTime}. */
-    record Timed<R>(ShardCommand<R> command, long wallTime, long clusterTime) implements ShardCommand<R> {
-        @Override
-        public AnswerCodec<R> answers() {
-            return command.answers();
-        }
-
+    record Timed<R>(ShardCommand<R> command, long wallTime, long clusterTime, boolean isAwaited)
+            implements ShardOperation<R> {
         @Override
         public R run(Shard shard) {
+            return isAwaited ? shard.commands().runAwaited(() -> runAtItsTime(shard)) : runAtItsTime(shard);
+        }
+
+        private R runAtItsTime(Shard shard) {
             shard.setTime(wallTime, clusterTime);
-            return command.run(shard);
+            return command.run(shard, wallTime);
         }
 
-        @Override
-        public ShardCommand<?> forBackups(R answer) {
-            return new Timed<>(command.forBackups(answer), wallTime, clusterTime);
-        }
-    }
-
-    /** A command whose caller waits for the store, so that the turns of its workers wait for that save too. */
-    record Awaited<R>(ShardCommand<R> command) implements ShardCommand<R> {
-        @Override
-        public AnswerCodec<R> answers() {
-            return command.answers();
+        Timed<R> awaited() {
+            return new Timed<>(command, wallTime, clusterTime, true);
         }
 
-        @Override
-        public R run(Shard shard) {
-            return shard.commands().runAwaited(() -> command.run(shard));
-        }
-
-        @Override
-        public ShardCommand<?> forBackups(R answer) {
-            return new Awaited<>(command.forBackups(answer));
+        Timed<?> forBackups(R answer) {
+            return new Timed<>(command.forBackups(answer), wallTime, clusterTime, isAwaited);
         }
     }
 }

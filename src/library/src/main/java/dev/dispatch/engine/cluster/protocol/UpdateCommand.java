@@ -19,22 +19,10 @@ public sealed interface UpdateCommand extends ShardCommand<UpdateResult> {
     /** Replaces the state of a worker; see {@link CommandHandler#update}. */
     @SuppressWarnings("ArrayRecordComponent") // sent, never compared
     record UpdateWorker(
-            UUID command,
-            String name,
-            long enlistedAt,
-            long revision,
-            byte[] state,
-            StateChange change,
-            Deadline next,
-            long now)
+            UUID command, String name, long enlistedAt, long revision, byte[] state, StateChange change, Deadline next)
             implements UpdateCommand {
         @Override
-        public UpdateWorker at(long ownerTime) {
-            return new UpdateWorker(command, name, enlistedAt, revision, state, change, next, ownerTime);
-        }
-
-        @Override
-        public UpdateResult run(Shard shard) {
+        public UpdateResult run(Shard shard, long now) {
             return shard.commands().update(command, name, enlistedAt, revision, state, change, next, now);
         }
 
@@ -50,7 +38,7 @@ public sealed interface UpdateCommand extends ShardCommand<UpdateResult> {
 
         @Override
         public ShardCommand<?> forBackups(UpdateResult answer) {
-            return isConflict(answer) ? new RefuseUpdate(command, name, enlistedAt, revision, now) : this;
+            return isConflict(answer) ? new RefuseUpdate(command, name, enlistedAt, revision) : this;
         }
     }
 
@@ -59,9 +47,9 @@ public sealed interface UpdateCommand extends ShardCommand<UpdateResult> {
      * conflict. It must not make the update, because the caller retries with a new command, and a failover would then
      * apply the change twice.
      */
-    record RefuseUpdate(UUID command, String name, long enlistedAt, long revision, long now) implements UpdateCommand {
+    record RefuseUpdate(UUID command, String name, long enlistedAt, long revision) implements UpdateCommand {
         @Override
-        public UpdateResult run(Shard shard) {
+        public UpdateResult run(Shard shard, long now) {
             return shard.commands().refuseUpdate(command, name, enlistedAt, revision, now);
         }
     }

@@ -20,12 +20,16 @@ public sealed interface WorkerCommand extends ShardCommand<Integer> {
         return AnswerCodec.COUNT;
     }
 
-    /** Enlists workers, and answers how many had a free name. */
-    record EnlistWorkers(UUID command, NewWorkers workers, long now) implements WorkerCommand {
+    /**
+     * Enlists workers, and answers how many had a free name.
+     *
+     * @param callerTime the time of the enlistment, by the clock that has also set the first deadlines
+     */
+    record EnlistWorkers(UUID command, NewWorkers workers, long callerTime) implements WorkerCommand {
 
         @Override
-        public Integer run(Shard shard) {
-            return shard.commands().enlist(command, workers, now);
+        public Integer run(Shard shard, long now) {
+            return shard.commands().enlist(command, workers, callerTime);
         }
 
         @Override
@@ -37,11 +41,11 @@ public sealed interface WorkerCommand extends ShardCommand<Integer> {
     }
 
     /** Enlists the worker of a put. If its name is taken, it has no later effect, because the put tries again. */
-    record EnlistForPut(UUID command, NewWorker worker, long now) implements WorkerCommand {
+    record EnlistForPut(UUID command, NewWorker worker, long callerTime) implements WorkerCommand {
 
         @Override
-        public Integer run(Shard shard) {
-            return shard.commands().enlistIfFree(command, NewWorkers.of(List.of(worker)), now);
+        public Integer run(Shard shard, long now) {
+            return shard.commands().enlistIfFree(command, NewWorkers.of(List.of(worker)), callerTime);
         }
 
         @Override
@@ -51,19 +55,23 @@ public sealed interface WorkerCommand extends ShardCommand<Integer> {
     }
 
     /** Like {@link EnlistWorkers}, and pauses the workers of these names before they can take a turn. */
-    record EnlistPaused(UUID command, NewWorkers workers, long now) implements WorkerCommand {
+    record EnlistPaused(UUID command, NewWorkers workers, long callerTime) implements WorkerCommand {
 
         @Override
-        public Integer run(Shard shard) {
-            int enlisted = shard.commands().enlist(command, workers, now);
+        public Integer run(Shard shard, long now) {
+            int enlisted = shard.commands().enlist(command, workers, callerTime);
             workers.forEach(worker -> shard.commands()
-                    .control(ProcessedCommands.NO_ID, Selection.of(worker.name()), CommandHandler.Control.PAUSE, now));
+                    .control(
+                            ProcessedCommands.NO_ID,
+                            Selection.of(worker.name()),
+                            CommandHandler.Control.PAUSE,
+                            callerTime));
             return enlisted;
         }
 
         @Override
         public Predicate<String> affectedNames() {
-            return new EnlistWorkers(command, workers, now).affectedNames();
+            return new EnlistWorkers(command, workers, callerTime).affectedNames();
         }
     }
 
@@ -71,21 +79,15 @@ public sealed interface WorkerCommand extends ShardCommand<Integer> {
     record RescheduleWorkers(List<CommandHandler.NewDeadline> deadlines) implements WorkerCommand {
 
         @Override
-        public Integer run(Shard shard) {
+        public Integer run(Shard shard, long now) {
             return shard.commands().reschedule(deadlines);
         }
     }
 
     /** Runs, pauses or resumes the selected workers of a shard, and answers how many there were. */
-    record ControlWorkers(UUID command, Selection selection, CommandHandler.Control steering, long now)
-            implements WorkerCommand {
+    record ControlWorkers(UUID command, Selection selection, CommandHandler.Control steering) implements WorkerCommand {
         @Override
-        public ControlWorkers at(long ownerTime) {
-            return new ControlWorkers(command, selection, steering, ownerTime);
-        }
-
-        @Override
-        public Integer run(Shard shard) {
+        public Integer run(Shard shard, long now) {
             return shard.commands().control(command, selection, steering, now);
         }
 
@@ -96,15 +98,9 @@ public sealed interface WorkerCommand extends ShardCommand<Integer> {
     }
 
     /** Erases workers; see {@link Shard#erase}. */
-    record EraseWorkers(UUID command, String kind, Selection listed, List<UUID> followUps, long now)
-            implements WorkerCommand {
+    record EraseWorkers(UUID command, String kind, Selection listed, List<UUID> followUps) implements WorkerCommand {
         @Override
-        public EraseWorkers at(long ownerTime) {
-            return new EraseWorkers(command, kind, listed, followUps, ownerTime);
-        }
-
-        @Override
-        public Integer run(Shard shard) {
+        public Integer run(Shard shard, long now) {
             return shard.erase(command, kind, listed, followUps, now);
         }
 
@@ -120,14 +116,9 @@ public sealed interface WorkerCommand extends ShardCommand<Integer> {
     }
 
     /** Terminates the selected workers of a shard, and answers how many there were. */
-    record Terminate(UUID command, Selection selection, long now) implements WorkerCommand {
+    record Terminate(UUID command, Selection selection) implements WorkerCommand {
         @Override
-        public Terminate at(long ownerTime) {
-            return new Terminate(command, selection, ownerTime);
-        }
-
-        @Override
-        public Integer run(Shard shard) {
+        public Integer run(Shard shard, long now) {
             return shard.terminate(command, selection, now);
         }
 

@@ -88,8 +88,8 @@ public interface ShardClient {
     }
 
     /** Removes the selected workers, and returns how many. A repeated command changes nothing and returns the same. */
-    default int terminate(UUID command, Selection selection, long now) {
-        return change(selection, part -> new WorkerCommand.Terminate(command, part, now));
+    default int terminate(UUID command, Selection selection) {
+        return change(selection, part -> new WorkerCommand.Terminate(command, part));
     }
 
     /** Sends a command to the shard of exactly this name, and returns the answer. */

@@ -137,7 +137,7 @@ public record ApplyOutbox(ShardVersion from, List<Change> changes, int limit, lo
                 UpdateWorker replacement = change.replacement();
                 return replacement == null
                         ? shard.find(name) == null && enlist(shard, row)
-                        : !replacement.isConflict(replacement.run(shard));
+                        : !replacement.isConflict(replacement.run(shard, now));
             }
             case ENLIST -> enlist(shard, row);
             case RUN, PAUSE, RESUME ->

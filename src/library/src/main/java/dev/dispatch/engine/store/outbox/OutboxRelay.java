@@ -274,7 +274,6 @@ public final class OutboxRelay {
             Map<ShardId, ShardVersion> loaded,
             ShardRequests requests) {
         Map<WorkerId, WorkerLookupResult> present = findReplaced(workers, requests);
-        long now = clock.millis();
         Map<ShardId, List<ApplyOutbox.Change>> changes = new TreeMap<>();
         workers.forEach((worker, rows) -> {
             WorkerSnapshot replaced =
@@ -287,6 +286,7 @@ public final class OutboxRelay {
                 previous = row.receipt();
             }
         });
+        long now = clock.millis(); // only now, so that a put which is due at once has no later deadline
         Map<ShardId, ApplyOutbox> commands = new TreeMap<>();
         changes.forEach((id, some) -> {
             ShardVersion from = Objects.requireNonNull(loaded.get(id));

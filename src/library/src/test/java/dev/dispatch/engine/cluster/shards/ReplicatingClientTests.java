@@ -190,7 +190,7 @@ class ReplicatingClientTests {
         load(1);
         enlist("memory");
         WorkerSnapshot read = Objects.requireNonNull(backup.find("Ada"));
-        var _ = update(read).run(cluster.shard()); // the backup misses this change
+        var _ = update(read).run(cluster.shard(), 2); // the backup misses this change
 
         CommandHandler.UpdateResult answer = hasStore
                 ? call("stored", update(read))
@@ -214,8 +214,7 @@ class ReplicatingClientTests {
                 read.entry().revision(),
                 new byte[] {'2'},
                 StateChange.OTHER_TURN,
-                new Deadline(5, 1, 5),
-                2);
+                new Deadline(5, 1, 5));
     }
 
     private int enlist(String acknowledge) {

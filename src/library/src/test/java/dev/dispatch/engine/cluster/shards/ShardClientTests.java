@@ -53,7 +53,7 @@ class ShardClientTests {
         @Override
         public <A> List<A> execute(Map<Integer, ? extends ShardCommand<A>> commands) {
             return commands.entrySet().stream()
-                    .<A>map(each -> each.getValue().run(shards.get(each.getKey())))
+                    .<A>map(each -> each.getValue().run(shards.get(each.getKey()), 1))
                     .toList();
         }
 

@@ -61,7 +61,7 @@ class WorkerFinderTests {
         @Override
         public <A> List<A> execute(Map<Integer, ? extends ShardCommand<A>> commands) {
             return commands.entrySet().stream()
-                    .<A>map(each -> each.getValue().run(shards.get(each.getKey())))
+                    .<A>map(each -> each.getValue().run(shards.get(each.getKey()), 1))
                     .toList();
         }
 
@@ -89,7 +89,7 @@ class WorkerFinderTests {
     }
 
     private void terminate(int number) {
-        client.terminate(UUID.randomUUID(), Selection.of("%05d".formatted(number)), 1);
+        client.terminate(UUID.randomUUID(), Selection.of("%05d".formatted(number)));
     }
 
     private List<Integer> page(Order order, int number, int size) {
@@ -126,8 +126,7 @@ class WorkerFinderTests {
         Selection some = Selection.ALL.withState(SearchText.of("özdemir"), List.of());
 
         assertThat(finder.count(some)).isEqualTo(30);
-        assertThat(client.terminate(UUID.randomUUID(), finder.forChange(some), 1))
-                .isEqualTo(30);
+        assertThat(client.terminate(UUID.randomUUID(), finder.forChange(some))).isEqualTo(30);
 
         assertThat(received).isEmpty();
     }

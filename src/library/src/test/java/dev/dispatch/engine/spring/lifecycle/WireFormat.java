@@ -12,6 +12,7 @@ import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.cluster.member.transport.SampleBatch;
 import dev.dispatch.engine.cluster.protocol.DurableCommand;
+import dev.dispatch.engine.cluster.protocol.ShardCommand;
 import dev.dispatch.engine.shard.CommandHandler;
 import dev.dispatch.engine.shard.Shard;
 import dev.dispatch.engine.shard.ShardMail;
@@ -104,13 +105,15 @@ public final class WireFormat {
             ResolvableType component = components.get(field.getFieldName());
             facts.put("field " + place, field.getKind() + (component == null ? "" : " " + describe(place, component)));
         }
-        if (EntryProcessor.class.isAssignableFrom(source)) {
+        ResolvableType generic = ResolvableType.forClass(source);
+        if (ShardCommand.class.isAssignableFrom(source)) {
             facts.put(
                     "answer " + name,
-                    describe(
-                            name,
-                            ResolvableType.forClass(EntryProcessor.class, source)
-                                    .getGeneric(2)));
+                    describe(name, generic.as(ShardCommand.class).getGeneric(0)));
+        } else if (EntryProcessor.class.isAssignableFrom(source)) {
+            facts.put(
+                    "answer " + name,
+                    describe(name, generic.as(EntryProcessor.class).getGeneric(2)));
         }
     }
 
