@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  *       Changes that the application has made in a transaction come through the {@link OutboxHandler}.
  *   <li><b>Polls</b> of the turn loop go to the {@link PollHandler}. Each turn passes through {@link #poll} twice. One
  *       poll hands out the attempt, and a later one brings back its result.
- *   <li><b>The save loop</b> takes a {@link #checkpoint} of the {@link SaveLog}, and writes it to the store. Then it
+ *   <li><b>The commit loop</b> takes a {@link #checkpoint} of the {@link SaveLog}, and writes it to the store. Then it
  *       calls {@link #compare}, so that the shard forgets the saved changes.
  * </ul>
  *

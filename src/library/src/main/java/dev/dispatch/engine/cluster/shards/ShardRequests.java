@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Sends the commands of the save loop and of the outbox's relay to shards. A shard that moves, or whose backup is
+ * Sends the commands of the commit loop and of the outbox's relay to shards. A shard that moves, or whose backup is
  * frozen, answers late, and must not hold up the calls of all others. So the loop goes on with the answers that it has,
  * and gets a late one when it repeats its request. Not thread-safe.
  */

@@ -50,7 +50,7 @@ import org.springframework.util.ErrorHandler;
 /**
  * One kind of workers at this instance. It builds and connects the three parts that each kind needs: its shards in the
  * cluster, the {@link KindClient} through which calls reach them, and the {@link TurnLoop} that takes their turns. The
- * save loop is not among these parts, because all kinds share one. Thread-safe.
+ * commit loop is not among these parts, because all kinds share one. Thread-safe.
  */
 public final class RunningKind {
 

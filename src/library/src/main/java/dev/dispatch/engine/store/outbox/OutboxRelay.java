@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *       that had to wait.
  * </ul>
  *
- * <p>Only the save loop calls it, between two saves, except for {@link #requestPass}. The loop passes the
+ * <p>Only the commit loop calls it, between two saves, except for {@link #requestPass}. The loop passes the
  * {@code loaded} shards that may be changed, each with the version of its last save. The methods that apply rows return
  * how long their save may wait. Times are in milliseconds.
  *

@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The table that the save loop loads and saves, in which each save is a compare-and-set. Only that loop calls it. Every
- * method can throw a {@link StoreException}. The simulator has an implementation of its own.
+ * The table that the commit loop loads and saves, in which each save is a compare-and-set. Only that loop calls it.
+ * Every method can throw a {@link StoreException}. The simulator has an implementation of its own.
  */
 public interface FencedTable {
     /**
@@ -40,7 +40,7 @@ public interface FencedTable {
     /** The database refuses these rows. */
     record Rejected(Map<ShardId, List<RejectedWorker>> rows) implements Outcome {}
 
-    /** Work that no save depends on. The save loop runs it in small batches, after its saves. */
+    /** Work that no save depends on. The commit loop runs it in small batches, after its saves. */
     interface Cleanup {
         /**
          * Deletes at most so many expired rows, and returns whether work is left. {@code loaded} are the shards of this

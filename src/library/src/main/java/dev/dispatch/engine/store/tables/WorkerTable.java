@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The tables of workers and their mail, as the save loop uses them. {@link WorkerRowLoader} loads shards, and
+ * The tables of workers and their mail, as the commit loop uses them. {@link WorkerRowLoader} loads shards, and
  * {@link SaveTransaction} saves them. Every method can throw a {@link StoreException}. Not thread-safe.
  */
 public class WorkerTable implements FencedTable {

@@ -1,6 +1,6 @@
 /**
  * The SQL of the store: its connections and its tables. Begin with {@link WorkerTable}, the {@link FencedTable} that
- * the save loop uses.
+ * the commit loop uses.
  *
  * <ul>
  *   <li>{@link SaveTransaction} writes a save, and {@link WorkerRowLoader} reads shards.

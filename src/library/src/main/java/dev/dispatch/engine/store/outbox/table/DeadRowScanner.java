@@ -23,7 +23,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  *
  * <p>After a slow read of the relay, another thread scans the outbox and counts its dead rows, unless the statistics
  * show that there are few. While there are many, the scans go on, and tell the relay where the {@link LiveRows} are.
- * Only the save loop calls this class.
+ * Only the commit loop calls this class.
  *
  * <p>The relay cannot simply continue after the last id that it has read, because rows do not commit in the order of
  * their ids. The other thread cannot read the rows for the relay either, because a shard refuses rows that were read
@@ -102,7 +102,7 @@ public final class DeadRowScanner {
     private boolean wereRowsKept;
     private boolean hasWarned;
 
-    /** {@code database} must not use the connection of the save loop. */
+    /** {@code database} must not use the connection of the commit loop. */
     public DeadRowScanner(Database database, Executor thread, LongSupplier nanoTime) {
         this.database = database;
         this.thread = thread;
@@ -110,7 +110,7 @@ public final class DeadRowScanner {
         this.nextScanAt = nanoTime.getAsLong();
     }
 
-    /** Runs the queries of a page on one connection of the save loop, and then starts a scan if one is needed. */
+    /** Runs the queries of a page on one connection of the commit loop, and then starts a scan if one is needed. */
     <T> T read(Database saves, Function<OutboxIndex, T> queries) {
         long start = nanoTime.getAsLong();
         LiveRows rows = live;
@@ -134,7 +134,7 @@ public final class DeadRowScanner {
         try {
             found = findLiveRows(live);
         } catch (StoreException e) {
-            // The save loop reports an outage, and its usual queries find all rows
+            // The commit loop reports an outage, and its usual queries find all rows
             log.debug("Could not count the dead rows of the outbox", e);
         } finally {
             long end = nanoTime.getAsLong();
