@@ -104,7 +104,10 @@ public final class KeyTable {
         return new UsedKey(row.getString("name"), key, type, row.getLong("expires_at"));
     }
 
-    /** Deletes expired idempotency keys, also those of kinds that no instance has any more. */
+    /**
+     * Deletes expired idempotency keys, also those of kinds that no instance has any more. Digests are random, so the
+     * cost of a key rises with the size of the table, until each key takes a page write of its own.
+     */
     record ExpiredKeyCleanup(Supplier<Database> connections) implements FencedTable.Cleanup {
         /** A key stays this long after its expiry, because the clock of its owner may be behind. */
         static final long GRACE_MILLIS = 600_000;
