@@ -187,9 +187,9 @@ public interface Workers<S> {
      * copies. Changes usually arrive within a fraction of a second. That takes longer if this instance watches
      * thousands of workers of the kind, or large states.
      *
-     * <p>A listener gets one value at a time, with its own copy of the state. It runs on a virtual thread, without the
+     * <p>A listener gets one value at a time, with its own copy of the state. It runs on another thread, without the
      * caller's thread-locals, and possibly before this method returns. It may block and make calls, and that delays no
-     * turn. But leave long computations to a platform thread, because they delay all virtual threads of the JVM.
+     * turn.
      *
      * <p>Up to 16 listeners of a kind run at once. One that has run for a second, for example because a viewer has
      * stopped reading, makes room for another, up to 256 in all. So listeners that stall delay the others by one or two

@@ -2,19 +2,18 @@ package dev.dispatch.engine.client.watch;
 
 import dev.dispatch.worker.Workers;
 import java.util.ArrayDeque;
-import java.util.LinkedHashMap;
-import java.util.Objects;
+import java.util.LinkedHashSet;
 import java.util.Queue;
-import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the listeners of one kind on virtual threads, in the order of their arrival. Thread-safe.
+ * Runs the listeners of one kind, in the order of their arrival. Thread-safe.
  *
  * <p>Only 16 calls run at once, so that the listeners leave connections and other services to the application. A call
  * that has run for a second is <em>stalled</em>, for example by a viewer that has stopped reading. It no longer counts
@@ -34,14 +33,24 @@ final class ListenerThreads implements Executor {
     private static final long WARNING_PERIOD_NANOS = TimeUnit.MINUTES.toNanos(10);
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
+    /** One call of a listener. */
+    private static final class Call {
+        final long beganAt;
+        volatile @Nullable Thread thread;
+
+        Call(long beganAt) {
+            this.beganAt = beganAt;
+        }
+    }
+
     private final String kind;
-    private final ThreadFactory threads;
+    private final Executor threads;
     private final Executor nextCheck;
     private final LongSupplier nanos;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
 
-    /** When each running call began, the oldest first. */
-    private final SequencedMap<Thread, Long> running = new LinkedHashMap<>();
+    /** The oldest first. */
+    private final SequencedSet<Call> running = new LinkedHashSet<>();
 
     /** A moving average of how long the calls take that return. */
     private long usualNanos;
@@ -49,8 +58,8 @@ final class ListenerThreads implements Executor {
     private boolean isCheckPlanned;
     private long nextWarningAt;
 
-    /** {@code nextCheck} runs a task after {@link #CHECK_MILLIS}. */
-    ListenerThreads(String kind, ThreadFactory threads, Executor nextCheck, LongSupplier nanos) {
+    /** {@code threads} starts each task at once. {@code nextCheck} runs a task after {@link #CHECK_MILLIS}. */
+    ListenerThreads(String kind, Executor threads, Executor nextCheck, LongSupplier nanos) {
         this.kind = kind;
         this.threads = threads;
         this.nextCheck = nextCheck;
@@ -67,9 +76,9 @@ final class ListenerThreads implements Executor {
     private void startWaiting() {
         while (!waiting.isEmpty() && hasRoom()) {
             Runnable listener = waiting.remove();
-            Thread thread = threads.newThread(() -> run(listener));
-            running.put(thread, nanos.getAsLong());
-            thread.start();
+            Call call = new Call(nanos.getAsLong());
+            threads.execute(() -> run(listener, call));
+            running.add(call);
         }
         if (!running.isEmpty() && !isCheckPlanned) {
             isCheckPlanned = true;
@@ -78,7 +87,6 @@ final class ListenerThreads implements Executor {
     }
 
     private boolean hasRoom() {
-
         long limit = isCrowdStalled() ? Math.clamp(2 * usualNanos, MIN_STALL_NANOS, STALL_NANOS) : STALL_NANOS;
         return running.size() < MAX_CALLS && running.size() - olderThan(limit) < MAX_RECENT_CALLS;
     }
@@ -87,16 +95,18 @@ final class ListenerThreads implements Executor {
         return olderThan(STALL_NANOS) >= MAX_RECENT_CALLS;
     }
 
-    private void run(Runnable listener) {
+    private void run(Runnable listener, Call call) {
+        call.thread = Thread.currentThread();
         try {
             listener.run();
         } finally {
-            end();
+            end(call);
         }
     }
 
-    private synchronized void end() {
-        long took = nanos.getAsLong() - Objects.requireNonNull(running.remove(Thread.currentThread()));
+    private synchronized void end(Call call) {
+        running.remove(call);
+        long took = nanos.getAsLong() - call.beganAt;
         usualNanos += (Math.min(took, STALL_NANOS) - usualNanos) / AVERAGED_CALLS;
         startWaiting();
     }
@@ -111,17 +121,18 @@ final class ListenerThreads implements Executor {
 
     private long olderThan(long limit) {
         long now = nanos.getAsLong();
-        return running.values().stream().filter(began -> now - began >= limit).count();
+        return running.stream().filter(call -> now - call.beganAt >= limit).count();
     }
 
     private void warn() {
         long now = nanos.getAsLong();
-        if (now - nextWarningAt < 0) {
+        Thread oldest = running.getFirst().thread;
+        if (now - nextWarningAt < 0 || oldest == null) {
             return;
         }
         nextWarningAt = now + WARNING_PERIOD_NANOS;
         Exception place = new Exception("One of the listeners is here");
-        place.setStackTrace(running.firstEntry().getKey().getStackTrace());
+        place.setStackTrace(oldest.getStackTrace());
         log.warn(
                 "Watch listeners of {} are stalled, for example by viewers that have stopped reading; running the"
                         + " others beside them, up to {} in all",

@@ -17,9 +17,11 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import org.slf4j.Logger;
@@ -54,31 +56,31 @@ public final class WatchPoller {
     public WatchPoller(String kind, Watches watches, ReplicatingClient client) {
         this.watches = watches;
         this.client = client;
-        this.poller = singleThread(threads(Thread.ofPlatform().daemon(), "watch-poller-" + kind));
+        this.poller = pool("watch-poller-" + kind, 1, new LinkedBlockingQueue<>());
         this.listeners = new ListenerThreads(
                 kind,
-                threads(Thread.ofVirtual(), "watch-listener-" + kind),
+                pool("watch-listener-" + kind, Integer.MAX_VALUE, new SynchronousQueue<>()),
                 CompletableFuture.delayedExecutor(ListenerThreads.CHECK_MILLIS, MILLISECONDS, poller),
                 System::nanoTime);
     }
 
-    /** These threads inherit nothing from the thread that happens to start them. */
-    private static ThreadFactory threads(Thread.Builder builder, String name) {
+    /**
+     * These threads exist only while they have work, and inherit nothing from the thread that happens to start them.
+     * They are not virtual: listeners that wait in native code, as for a lock of SQLite, would occupy all carrier
+     * threads, and the listener that holds the lock could not go on.
+     */
+    private static Executor pool(String name, int maxThreads, BlockingQueue<Runnable> queue) {
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
-        ThreadFactory factory =
-                builder.name(name).inheritInheritableThreadLocals(false).factory();
-        return task -> {
-            Thread thread = factory.newThread(task);
+        ThreadFactory threads = Thread.ofPlatform()
+                .daemon()
+                .name(name)
+                .inheritInheritableThreadLocals(false)
+                .factory();
+        return new ThreadPoolExecutor(0, maxThreads, 2_000, MILLISECONDS, queue, task -> {
+            Thread thread = threads.newThread(task);
             thread.setContextClassLoader(loader);
             return thread;
-        };
-    }
-
-    /** The thread exists only while it has work. */
-    private static Executor singleThread(ThreadFactory threads) {
-        var pool = new ThreadPoolExecutor(1, 1, 2_000, MILLISECONDS, new LinkedBlockingQueue<>(), threads);
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
+        });
     }
 
     /** Begins the rounds, unless they are running. They end after the last watch. Any thread may call this method. */

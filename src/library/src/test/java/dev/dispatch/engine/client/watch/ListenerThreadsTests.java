@@ -10,6 +10,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -31,7 +32,7 @@ class ListenerThreadsTests {
     private final Queue<Thread> created = new ConcurrentLinkedQueue<>();
     private final Queue<Runnable> checks = new ConcurrentLinkedQueue<>();
     private final AtomicLong nanos = new AtomicLong();
-    private final ListenerThreads threads = new ListenerThreads("lots", this::newThread, checks::add, nanos::get);
+    private final ListenerThreads threads = new ListenerThreads("lots", this::start, checks::add, nanos::get);
     private final CompletableFuture<Boolean> end = new CompletableFuture<>();
 
     @AfterEach
@@ -39,10 +40,14 @@ class ListenerThreadsTests {
         end.complete(true);
     }
 
-    private Thread newThread(Runnable task) {
+    /** Returns when the listener waits or has returned, so that the clock never moves before a call has begun. */
+    private void start(Runnable task) {
         Thread thread = Thread.ofVirtual().unstarted(task);
         created.add(thread);
-        return thread;
+        thread.start();
+        while (thread.getState() == Thread.State.RUNNABLE) {
+            LockSupport.parkNanos(10_000);
+        }
     }
 
     private void add(int count, Runnable listener) {

@@ -21,6 +21,8 @@ import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.worker.WorkerWatch;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,10 +42,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** The poller with real threads. The first letter of a name chooses its shard, and a state is known by its size. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -215,6 +222,22 @@ class WatchPollerTests {
         unblocked.complete(true);
         await().until(() -> seen.equals(Collections.nCopies(100, LARGE)));
         assertThat(reads).allMatch(read -> read.names().size() <= 2);
+    }
+
+    /** On virtual threads, the listeners that wait for the lock would keep its holder from going on. */
+    @Test
+    void listenersThatWaitInNativeCodeDoNotBlockEachOther(@TempDir Path folder) {
+        var sqlite = new DriverManagerDataSource(
+                "jdbc:sqlite:" + folder.resolve("views.db") + "?transaction_mode=IMMEDIATE&busy_timeout=20000");
+        var transaction = new TransactionTemplate(new DataSourceTransactionManager(sqlite));
+        for (int viewer = 0; viewer < 16; viewer++) {
+            watches.add("Ada", worker -> {
+                transaction.executeWithoutResult(_ -> LockSupport.parkNanos(20_000_000));
+                record(worker);
+            });
+        }
+
+        await().atMost(Duration.ofMinutes(1)).until(() -> seen.size() == 16);
     }
 
     @Test
