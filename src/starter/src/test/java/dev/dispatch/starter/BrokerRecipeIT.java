@@ -327,6 +327,8 @@ class BrokerRecipeIT {
                 "--spring.datasource.username=" + PostgresqlServer.USER,
                 "--spring.datasource.password=" + PostgresqlServer.PASSWORD,
                 "--spring.kafka.bootstrap-servers=127.0.0.1:" + brokerPort,
+                // While Kafka creates the topic, a second batch could overtake the first, which then fails forever
+                "--spring.kafka.producer.properties.max.in.flight.requests.per.connection=1",
                 "--dispatch.bind-address=127.0.0.1",
                 "--dispatch.cluster.port=" + clusterPort));
         arguments.addAll(List.of(more));
