@@ -187,7 +187,7 @@ public interface Workers<S> {
      * copies. Changes usually arrive within a fraction of a second. That takes longer if this instance watches
      * thousands of workers of the kind, or large states.
      *
-     * <p>A listener gets one value at a time, with its own copy of the state. It runs on another thread, without the
+     * <p>A listener gets one value at a time, with its own copy of the state. It runs on a shared thread, without the
      * caller's thread-locals, and possibly before this method returns. It may block and make calls, and that delays no
      * turn.
      *

@@ -74,13 +74,18 @@ final class ListenerThreads implements Executor {
     }
 
     private void startWaiting() {
-        while (!waiting.isEmpty() && hasRoom()) {
-            Runnable listener = waiting.remove();
-            Call call = new Call(nanos.getAsLong());
-            threads.execute(() -> run(listener, call));
-            running.add(call);
+        try {
+            while (!waiting.isEmpty() && hasRoom()) {
+                Runnable listener = waiting.element();
+                Call call = new Call(nanos.getAsLong());
+                threads.execute(() -> run(listener, call));
+                waiting.remove();
+                running.add(call);
+            }
+        } catch (OutOfMemoryError e) { // the JVM has logged a warning
+            log.debug("Could not start a thread for a watch listener of {}; retrying", kind, e);
         }
-        if (!running.isEmpty() && !isCheckPlanned) {
+        if (!isCheckPlanned && (!running.isEmpty() || !waiting.isEmpty())) {
             isCheckPlanned = true;
             nextCheck.execute(this::check);
         }

@@ -6,9 +6,9 @@ import java.util.Map.Entry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command, a query or a poll, which the owner of a shard executes. The backups replay all but queries. If the shard
- * is not loaded, it does nothing, and answers null. Several partition threads may share one instance, and it may arrive
- * before the application context is ready, so it has no mutable state and looks up no beans.
+ * A timed command, a query or a poll, which the owner of a shard executes. The backups replay all but queries. If the
+ * shard is not loaded, it does nothing, and answers null. Several partition threads may share one instance, and it may
+ * arrive before the application context is ready, so it has no mutable state and looks up no beans.
  *
  * <p>These rules hold for all code that touches a shard:
  *

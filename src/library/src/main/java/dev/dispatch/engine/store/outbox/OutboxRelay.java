@@ -286,7 +286,8 @@ public final class OutboxRelay {
                 previous = row.receipt();
             }
         });
-        long now = clock.millis(); // only now, so that a put which is due at once has no later deadline
+        // Read after the checks, so that a put that is due at once has no deadline after this time
+        long now = clock.millis();
         Map<ShardId, ApplyOutbox> commands = new TreeMap<>();
         changes.forEach((id, some) -> {
             ShardVersion from = Objects.requireNonNull(loaded.get(id));

@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
@@ -171,6 +173,24 @@ class ListenerThreadsTests {
         pass(Duration.ofMillis(500));
 
         assertThat(log).containsOnlyOnce(WARNING);
+    }
+
+    @Test
+    void listenerWaitsUntilAThreadCanBeStarted() {
+        AtomicBoolean hasThreads = new AtomicBoolean();
+        Executor limited = task -> {
+            if (!hasThreads.get()) {
+                throw new OutOfMemoryError("unable to create native thread");
+            }
+            start(task);
+        };
+        new ListenerThreads("lots", limited, checks::add, nanos::get).execute(end::join);
+        passSeconds(1);
+
+        hasThreads.set(true);
+        passSeconds(1);
+
+        awaitCalls(1, 1);
     }
 
     @Test

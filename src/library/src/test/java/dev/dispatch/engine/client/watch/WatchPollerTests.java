@@ -232,6 +232,7 @@ class WatchPollerTests {
         var transaction = new TransactionTemplate(new DataSourceTransactionManager(sqlite));
         for (int viewer = 0; viewer < 16; viewer++) {
             watches.add("Ada", worker -> {
+                assertThat(Thread.currentThread().isVirtual()).isFalse(); // for machines with over 16 cores
                 transaction.executeWithoutResult(_ -> LockSupport.parkNanos(20_000_000));
                 record(worker);
             });
