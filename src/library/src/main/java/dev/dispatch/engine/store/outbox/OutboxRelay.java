@@ -286,7 +286,7 @@ public final class OutboxRelay {
                 previous = row.receipt();
             }
         });
-        // Read after the checks, so that a put that is due at once has no deadline after this time
+        // Read the clock after the checks. Otherwise a put that is due at once could have a later deadline
         long now = clock.millis();
         Map<ShardId, ApplyOutbox> commands = new TreeMap<>();
         changes.forEach((id, some) -> {

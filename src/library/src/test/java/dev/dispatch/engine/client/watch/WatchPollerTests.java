@@ -232,7 +232,8 @@ class WatchPollerTests {
         var transaction = new TransactionTemplate(new DataSourceTransactionManager(sqlite));
         for (int viewer = 0; viewer < 16; viewer++) {
             watches.add("Ada", worker -> {
-                assertThat(Thread.currentThread().isVirtual()).isFalse(); // for machines with over 16 cores
+                // With over 16 cores, virtual threads would not deadlock here
+                assertThat(Thread.currentThread().isVirtual()).isFalse();
                 transaction.executeWithoutResult(_ -> LockSupport.parkNanos(20_000_000));
                 record(worker);
             });
